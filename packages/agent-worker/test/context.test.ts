@@ -123,6 +123,27 @@ test("the prompt contains the newest messages without gaps, and says how many ea
   expect(await promptOf({ transcript: chat(300) }, { model: "openai:any" })).toContain("So far:\nuser: Message 1 of");
 });
 
+test.for([
+  { what: "too many tokens", from: 200, contextTokens: 10_000, shownMin: 70 },
+  { what: "too many messages", from: 730, contextTokens: 65_536, shownMin: 240 },
+])("prompts of a conversation with $what only grow, except for a rare cut", async ({ from, contextTokens, shownMin }) => {
+  const asMessages: AgentConfig["step"] = (turn) =>
+    turn.finish({ output: turn.messages().reduce((all, { content }) => `${all}\n${content}`, "") });
+  for (const step of [asMessages, ((turn) => turn.finish({ output: turn.prompt() })) satisfies AgentConfig["step"]]) {
+    const team = teamOf({ contextTokens, model: "openai:any", step });
+    const beginnings = new Set<string>();
+    for (let count = from; count < from + 60; count += 6) {
+      const { output = "" } = await runStep(team, "reviewer", { input: "go on", transcript: chat(count) });
+      expect(output).toContain(`Message ${count} of`);
+      expect(output).toContain(`Message ${count - shownMin} of`);
+      expect(output).toContain("earlier messages are not shown]");
+      beginnings.add(output.slice(0, 2_000));
+    }
+    // Less than half of the messages were replaced, which takes two cuts at most.
+    expect(beginnings.size).toBeLessThanOrEqual(3);
+  }
+});
+
 test("turn.messages returns messages with alternating roles and adds handed-on texts to the prompt", async () => {
   const team = teamOf({ step: async (turn) => turn.finish({ output: JSON.stringify(turn.messages()) }) });
   const step = await runStep(team, "reviewer", {

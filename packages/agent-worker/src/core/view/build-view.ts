@@ -8,7 +8,7 @@
 import type { ViewReport } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
 import { type ViewFact, viewFacts } from "./fact-view.ts";
-import { type HandedOn, textWithin, viewNewest } from "./newest-view.ts";
+import { chooseNewest, type HandedOn, textWithin, viewNewest } from "./newest-view.ts";
 import { lineOf, type TextView, type ViewEvent, viewText } from "./text-view.ts";
 
 /** How many of the newest events are considered. The cost grows with events × facts and must stay around a millisecond. */
@@ -26,6 +26,8 @@ export interface ViewInput {
   readonly textTokens: number;
   /** True: choose the newest text first. Otherwise choose by the facts that it covers and by the query, which suits budgets of a few hundred tokens. */
   readonly isNewestFirst?: boolean;
+  /** With `isNewestFirst`: leave out old messages in rare, large cuts. */
+  readonly isSteady?: boolean;
   /** Text that must always be shown. */
   readonly handedOn?: HandedOn;
 }
@@ -46,7 +48,7 @@ export function buildView(input: ViewInput): View {
   const elsewhere = input.events.length - events.length + input.eventsElsewhere;
   const text =
     input.isNewestFirst === true
-      ? viewNewest(events, elsewhere, input.textTokens, input.handedOn)
+      ? viewNewest(chooseNewest(events, elsewhere, input.textTokens, input.handedOn, input.isSteady), input.textTokens)
       : withHandedOn(events, (some, tokensMax) => viewText(some, values, input.query, tokensMax), input);
   return {
     facts: facts.text,

@@ -6,6 +6,7 @@
  */
 import { countTokens } from "../tokens.ts";
 import { beginningWithin, fits } from "./beginning.ts";
+import { steadyStart } from "./steady-start.ts";
 import { lineOf, type TextView, type ViewEvent } from "./text-view.ts";
 
 export interface HandedOn {
@@ -19,35 +20,60 @@ const COUNT_TOKENS = 16;
 /** A shorter beginning is not worth showing. */
 const BEGINNING_TOKENS_MIN = 64;
 
+/** Providers cache no prompt below 1,024 tokens, and a steady start may leave out half. */
+const STEADY_TOKENS_MIN = 2_048;
+/** A steady start lies within this many events. A few more are always loaded (VIEW_EVENTS_MAX), so it does not depend on how many. */
+const STEADY_EVENTS_MAX = 500;
+
 /** The chosen events in order. The text is empty if an agent handed on only facts. */
 export interface Chosen {
   readonly shown: readonly { readonly event: ViewEvent; readonly text: string }[];
   readonly leftOut: number;
+  /** The line about the messages that are left out, if there are any. */
+  readonly note: string | undefined;
 }
 
-/** @param events oldest first @param elsewhere number of earlier events that are not loaded */
-export function chooseNewest(events: readonly ViewEvent[], elsewhere: number, tokensMax: number, handedOn?: HandedOn): Chosen {
+/**
+ * @param events oldest first
+ * @param elsewhere number of earlier events that are not loaded
+ * @param isSteady leave out old messages in rare, large cuts (steady-start.ts)
+ */
+export function chooseNewest(
+  events: readonly ViewEvent[],
+  elsewhere: number,
+  tokensMax: number,
+  handedOn?: HandedOn,
+  isSteady = false,
+): Chosen {
   const { seqs = [], tokensMax: givenTokens = 0 } = handedOn ?? {};
   const given = events.filter(({ seq, text }) => seqs.includes(seq) && text !== "");
   const givenTexts = given.map((event) => textWithin(event, Math.floor(givenTokens / given.length)));
+  const steadies = isSteady && tokensMax >= STEADY_TOKENS_MIN;
+  const tooOld = steadies ? (events.at(-1)?.seq ?? 0) - STEADY_EVENTS_MAX : Number.NEGATIVE_INFINITY;
   const rest = events.filter((event) => !given.includes(event));
+  const recent = rest.filter(({ seq }) => seq > tooOld);
   const room = givenTexts.reduce((left, text) => left - countTokens(text), tokensMax);
-  const whole = stretch(rest, room);
-  const texts = elsewhere === 0 && whole.size === rest.length ? whole : stretch(rest, room - COUNT_TOKENS);
+  const whole = stretch(recent, room);
+  const texts = elsewhere === 0 && whole.size === rest.length ? whole : stretch(recent, room - COUNT_TOKENS);
+  if (steadies && texts.size < rest.length) {
+    const start = steadyStart([...texts].reverse().map(([{ seq }, text]) => ({ seq, tokens: countTokens(text) })));
+    for (const event of texts.keys()) if (event.seq < start) texts.delete(event);
+  }
   for (const [i, event] of given.entries()) texts.set(event, givenTexts[i] ?? "");
   const shown = events.flatMap((event) => (texts.has(event) ? [{ event, text: texts.get(event) ?? "" }] : []));
-  return { shown, leftOut: events.length - shown.length + elsewhere };
+  const leftOut = events.length - shown.length + elsewhere;
+  // Not every event that is not loaded is a message. So the count of a very long conversation would change with what is loaded.
+  return { shown, leftOut, note: leftOut === 0 ? undefined : notShown(tooOld > 0 ? "many" : leftOut) };
 }
 
-export function viewNewest(events: readonly ViewEvent[], elsewhere: number, tokensMax: number, handedOn?: HandedOn): TextView {
-  const { shown, leftOut } = chooseNewest(events, elsewhere, tokensMax, handedOn);
-  const told = shown.flatMap(({ event, text }) => (text === "" ? [] : [lineOf({ ...event, text })]));
-  if (leftOut > 0 && tokensMax >= COUNT_TOKENS) told.unshift(notShown(leftOut));
-  const text = told.join("\n");
+export function viewNewest({ shown, note }: Chosen, tokensMax: number): TextView {
+  const lines = shown.flatMap(({ event, text }) => (text === "" ? [] : [lineOf({ ...event, text })]));
+  if (note !== undefined && tokensMax >= COUNT_TOKENS) lines.unshift(note);
+  const text = lines.join("\n");
   return { text, tokens: countTokens(text), shown: shown.map(({ event }) => event) };
 }
 
-export const notShown = (count: number): string => `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
+export const notShown = (count: number | "many"): string => `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
 
 /** N2 */
 function stretch(events: readonly ViewEvent[], tokensMax: number): Map<ViewEvent, string> {

@@ -14,7 +14,6 @@ import {
   chooseNewest,
   countTokens,
   type HandedOn,
-  notShown,
   PROMPT_TOKENS_DEFAULT,
   renderPrompt,
   type Template,
@@ -86,7 +85,8 @@ export class TurnView {
     const prompt = this.prompt({ transcript: ABOVE, ...values }, options);
     const events = this.talk.filter(({ seq }) => seq <= upTo);
     const room = Math.min(this.budget(options).textTokens, this.promptTokens(options) - countTokens(prompt));
-    const { shown, leftOut } = chooseNewest(events.map(viewEventOf), this.elsewhere, Math.max(0, room), this.handedOnWithin(options));
+    const handedOn = this.handedOnWithin(options);
+    const { shown, leftOut, note } = chooseNewest(events.map(viewEventOf), this.elsewhere, Math.max(0, room), handedOn, this.isSteady);
     const roles = new Map(events.map((event) => [event.seq, event]));
     const said = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
       const { type, task, step = 0 } = roles.get(seq) ?? {};
@@ -97,13 +97,13 @@ export class TurnView {
       // In this task, a step's text is one agent talking to others. In earlier tasks, it is what the user was answered.
       return task === dispatch.task ? [{ role: "user", content: `${by}: ${text}` }] : [{ role: "assistant", content: text }];
     });
-    const note: ModelMessage[] = leftOut === 0 ? [] : [{ role: "user", content: notShown(leftOut) }];
+    const first: ModelMessage[] = note === undefined ? [] : [{ role: "user", content: note }];
     const { report } = this;
     if (report !== undefined) {
       const textTokens = shown.reduce((sum, { text }) => sum + countTokens(text), 0);
       this.report = { ...report, textTokens, eventsShown: shown.length, eventsLeftOut: leftOut };
     }
-    return merged([...note, ...said, { role: "user", content: prompt }]);
+    return merged([...first, ...said, { role: "user", content: prompt }]);
   }
 
   private view(options: PromptOptions): View {
@@ -114,6 +114,7 @@ export class TurnView {
       events: this.talk.map(viewEventOf),
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
+      isSteady: this.isSteady,
       ...budget,
     };
     if (this.isFirstRelease) return buildView(input);
@@ -123,6 +124,12 @@ export class TurnView {
 
   private get isFirstRelease(): boolean {
     return (this.ports.dispatch.level ?? 0) < 1;
+  }
+
+  /** A step with results of an older feature level keeps its prompts, so that it finds the answers to them. */
+  private get isSteady(): boolean {
+    const { level = 0, effects = [] } = this.ports.dispatch;
+    return level >= 2 && effects.every(({ seq }) => seq !== undefined);
   }
 
   /** Whether the author has set a budget for text. */
