@@ -2,7 +2,8 @@
  * Puts facts into the order in which they are read from disk. Otherwise their order would change when a coordinator restarts. A prompt made from the same facts
  * would then differ, and recorded effects would not be found.
  */
-import { type Canonical, decodeCanonical, encodeCanonical } from "./canonical.ts";
+import { type Canonical, encodeCanonical } from "./canonical.ts";
+import { decodeCanonical } from "./canonical-reader.ts";
 import type { FactsDelta } from "./json.ts";
 
 export function canonicalFacts(facts: FactsDelta): FactsDelta {

@@ -7,8 +7,8 @@
 
 import { utf8 } from "./utf8.ts";
 
-const TAG = { null: 0, false: 1, true: 2, integer: 3, float: 4, text: 5, bytes: 6, list: 7, record: 8 } as const;
-const DEPTH_MAX = 64;
+export const TAG = { null: 0, false: 1, true: 2, integer: 3, float: 4, text: 5, bytes: 6, list: 7, record: 8 } as const;
+export const DEPTH_MAX = 64;
 
 export type Canonical =
   | null
@@ -26,22 +26,15 @@ export class CanonicalError extends Error {
   }
 }
 
-/** Declared here because this package uses only the types of the language itself. Every engine has both classes. */
-declare const TextDecoder: new (
-  label: "utf-8",
-  options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
-) => { decode(bytes: Uint8Array): string };
-/** Used for all but short texts. A checkpoint may hold hundreds of megabytes of outputs, and blocks its coordinator meanwhile. */
-const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** A string that is built from characters takes thirty times its size in memory until it is first searched. */
-const PIECED_BYTES_MAX = 16;
-
 /** Length in bytes of what {@link Writer.unsigned} writes. */
 function unsignedLength(value: number): number {
   let bytes = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) bytes++;
   return bytes;
 }
+
+/** Strings have many inner forms, so V8 would look this method up again for each character. */
+const { charCodeAt } = String.prototype;
 
 /** Grows by doubling. A caller that copies the result can reuse the writer. */
 class Writer {
@@ -70,7 +63,7 @@ class Writer {
     this.reserve(8);
     let rest = value;
     while (rest >= 128) {
-      this.bytes[this.length++] = (rest % 128) + 128;
+      this.bytes[this.length++] = (rest & 127) + 128;
       rest = Math.floor(rest / 128);
     }
     this.bytes[this.length++] = rest;
@@ -93,7 +86,7 @@ class Writer {
       bytes[at++] = length;
       let i = 0;
       for (; i < length; i++) {
-        const code = value.charCodeAt(i);
+        const code = charCodeAt.call(value, i);
         if (code >= 0x80) break;
         bytes[at++] = code;
       }
@@ -110,6 +103,14 @@ class Writer {
     if (end !== start + written) this.bytes.copyWithin(end - written, start, start + written);
     this.unsigned(written);
     this.length = end;
+  }
+
+  /** For a few bytes, a loop is faster than `set`. */
+  few(value: readonly number[]): void {
+    this.reserve(value.length);
+    const { bytes, length } = this;
+    for (let i = 0; i < value.length; i++) bytes[length + i] = value[i]!;
+    this.length += value.length;
   }
 
   raw(value: Uint8Array): void {
@@ -145,6 +146,8 @@ type CanonicalRecord = { readonly [name: string]: Canonical | undefined };
 interface Form {
   readonly names: readonly string[];
   readonly order: readonly number[];
+  /** The bytes of each name, once the form has been written twice. */
+  encoded: (number[] | undefined)[] | undefined;
 }
 
 /** Recently seen forms, by number of fields. The same few kinds of records are written again and again, and sorting their names would take most of the time. */
@@ -164,10 +167,12 @@ function formOf(names: readonly string[]): Form {
   for (const form of alike.known) {
     let i = 0;
     while (i < size && form.names[i] === names[i]) i++;
-    if (i === size) return form;
+    if (i < size) continue;
+    form.encoded ??= [];
+    return form;
   }
   const order = names.map((_, i) => i).sort((a, b) => (names[a]! < names[b]! ? -1 : 1));
-  const form: Form = { names, order };
+  const form: Form = { names, order, encoded: undefined };
   alike.known[alike.next] = form;
   alike.next = (alike.next + 1) % FORMS_KEPT;
   return form;
@@ -184,7 +189,22 @@ function writeRecord(out: Writer, record: CanonicalRecord, depth: number): void 
     for (const name of names.sort()) writeField(out, name, record[name], depth);
     return;
   }
-  for (const place of formOf(names).order) writeField(out, names[place]!, values[place], depth);
+  if (names.length === 1) {
+    writeField(out, names[0]!, values[0], depth);
+    return;
+  }
+  const { order, encoded } = formOf(names);
+  for (const place of order) {
+    const value = values[place];
+    if (value === undefined) continue;
+    const known = encoded?.[place];
+    if (known === undefined) {
+      const start = out.length;
+      out.text(names[place]!);
+      if (encoded !== undefined) encoded[place] = Array.from(out.bytes.subarray(start, out.length));
+    } else out.few(known);
+    write(out, value, depth + 1);
+  }
 }
 
 function writeField(out: Writer, name: string, value: Canonical | undefined, depth: number): void {
@@ -255,131 +275,3 @@ function taken(): Uint8Array {
 let scratch = new Writer();
 /** Larger buffers are not kept. */
 const SCRATCH_BYTES_MAX = 4 * 1024 * 1024;
-
-class Reader {
-  private readonly view: DataView;
-  at = 0;
-  readonly bytes: Uint8Array;
-  constructor(bytes: Uint8Array) {
-    // Creates a plain Uint8Array. `slice` of a Buffer from a store or a socket would share its memory, and the values that are read here are kept.
-    this.bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  }
-
-  byte(): number {
-    const value = this.bytes[this.at];
-    if (value === undefined) throw new CanonicalError("cut off");
-    this.at++;
-    return value;
-  }
-
-  unsigned(): number {
-    let value = 0;
-    let scale = 1;
-    for (let i = 0; i < 8; i++) {
-      const byte = this.byte();
-      value += (byte & 127) * scale;
-      if (byte < 128) {
-        if (!Number.isSafeInteger(value)) break;
-        return value;
-      }
-      scale *= 128;
-    }
-    throw new CanonicalError("an integer beyond 2^53");
-  }
-
-  /** Reads a count. Each counted item takes at least one byte, so the count can't exceed the remaining bytes. */
-  count(): number {
-    const value = this.unsigned();
-    if (value > this.bytes.length - this.at) throw new CanonicalError("cut off");
-    return value;
-  }
-
-  float(): number {
-    if (this.bytes.length - this.at < 8) throw new CanonicalError("cut off");
-    const value = this.view.getFloat64(this.at, false);
-    if (!Number.isFinite(value)) throw new CanonicalError(`${value} has no canonical form`);
-    this.at += 8;
-    return value;
-  }
-
-  raw(length: number): Uint8Array {
-    const value = this.bytes.slice(this.at, this.at + length);
-    this.at += length;
-    return value;
-  }
-
-  text(): string {
-    const length = this.count();
-    const end = this.at + length;
-    if (length > PIECED_BYTES_MAX) return this.longText(end);
-    let text = "";
-    while (this.at < end) {
-      const lead = this.bytes[this.at]!;
-      if (lead >= 0x80) return text + this.longText(end);
-      text += String.fromCharCode(lead);
-      this.at++;
-    }
-    return text;
-  }
-
-  private longText(end: number): string {
-    const { at } = this;
-    this.at = end;
-    try {
-      return strictUtf8.decode(this.bytes.subarray(at, end));
-    } catch {
-      throw new CanonicalError("not UTF-8");
-    }
-  }
-}
-
-function read(from: Reader, depth: number): Canonical {
-  if (depth > DEPTH_MAX) throw new CanonicalError("nested too deeply");
-  const tag = from.byte();
-  switch (tag) {
-    case TAG.null:
-      return null;
-    case TAG.false:
-      return false;
-    case TAG.true:
-      return true;
-    case TAG.integer: {
-      const zigzag = from.unsigned();
-      return zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2;
-    }
-    case TAG.float:
-      return from.float();
-    case TAG.text:
-      return from.text();
-    case TAG.bytes:
-      return from.raw(from.count());
-    case TAG.list: {
-      const length = from.count();
-      const list: Canonical[] = [];
-      for (let i = 0; i < length; i++) list.push(read(from, depth + 1));
-      return list;
-    }
-    case TAG.record: {
-      const length = from.count();
-      const record: { [name: string]: Canonical } = {};
-      for (let i = 0; i < length; i++) {
-        const name = from.text();
-        const value = read(from, depth + 1);
-        // Defines own properties, so that a name such as __proto__ can't change the prototype.
-        Object.defineProperty(record, name, { value, enumerable: true, writable: true, configurable: true });
-      }
-      return record;
-    }
-    default:
-      throw new CanonicalError(`unknown tag ${tag}`);
-  }
-}
-
-/** Decodes canonical bytes. All of `bytes` must be used. Throws {@link CanonicalError}. */
-export function decodeCanonical(bytes: Uint8Array): Canonical {
-  const from = new Reader(bytes);
-  const value = read(from, 0);
-  if (from.at !== bytes.length) throw new CanonicalError("bytes are left over");
-  return value;
-}

@@ -43,6 +43,26 @@ export function encodeMessage(message: Message, header: Partial<EnvelopeHeader> 
   return bytes;
 }
 
+/** Takes the place of a frame's bytes within one process. */
+class Unencoded {
+  readonly message: Message;
+  constructor(message: Message) {
+    this.message = message;
+  }
+}
+
+/**
+ * Like {@link encodeMessage}, for a certain connection. If that stays within this process, the messages of every step are passed on as they are. Only
+ * {@link decodeMessage} can read the result then, and the sender must not change the message any more.
+ */
+export function frameFor(connection: object, message: Message): Uint8Array {
+  const isPassed = "isInProcess" in connection && (NEWS.has(message.kind) || isHotMessage(message));
+  return isPassed ? (new Unencoded(message) as unknown as Uint8Array) : encodeMessage(message);
+}
+
+/** Most of these have no listener, and none reaches the log. */
+const NEWS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
+
 function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
   if (bytes.length > bytesMax) throw invalid(`${bytes.length} bytes; at most ${bytesMax} are allowed`);
   const verdict = scanMsgpack(bytes, FRAME_DEPTH_MAX, FRAME_CONTAINERS_MAX);
@@ -63,6 +83,7 @@ function checkedMessage(body: unknown): Message {
 
 /** Decodes a frame and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into `bytes`. */
 export function decodeMessage(bytes: Uint8Array): Envelope {
+  if (bytes instanceof Unencoded) return { id: "", message: bytes.message };
   const parts = unpackChecked(bytes, FRAME_BYTES_MAX);
   if (!Array.isArray(parts) || parts.length !== 5) throw invalid("not an envelope");
   const [version, id, causation, deadlineAt, body] = parts as unknown[];

@@ -54,7 +54,7 @@ export function embedText(text: string, dim: number, idf?: Float32Array): Float3
     vector[bucket] = (vector[bucket] ?? 0) + sign * weight * (idf?.[bucket] ?? 1);
   });
   let norm = 0;
-  for (const x of vector) norm += x * x;
+  for (let i = 0; i < dim; i++) norm += vector[i]! * vector[i]!;
   if (norm === 0) return vector;
   const scale = 1 / Math.sqrt(norm);
   for (let i = 0; i < dim; i++) vector[i] = (vector[i] ?? 0) * scale;
@@ -87,7 +87,7 @@ export function quantiseRouting(vector: Float32Array): Uint8Array {
 /** int8 with its own scale: value = byte × scale / 127. */
 export function quantiseScaled(vector: Float32Array): { readonly vector: Uint8Array; readonly scale: number } {
   let scale = 0;
-  for (const x of vector) scale = Math.max(scale, Math.abs(x));
+  for (let i = 0; i < vector.length; i++) scale = Math.max(scale, Math.abs(vector[i]!));
   const bytes = new Uint8Array(vector.length);
   if (scale === 0) return { vector: bytes, scale: 0 };
   for (let i = 0; i < vector.length; i++) bytes[i] = Math.round(((vector[i] ?? 0) / scale) * 127) & 255;

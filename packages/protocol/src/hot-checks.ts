@@ -21,8 +21,7 @@ const isObject = (value: unknown): value is Loose => typeof value === "object" &
 const isText = (value: unknown, max: number): boolean => typeof value === "string" && value.length <= max;
 const isWhole = (value: unknown, max: number = Number.MAX_SAFE_INTEGER): boolean =>
   Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= max;
-const isWithin = (value: unknown, max: number): boolean => typeof value === "number" && value >= 0 && value <= max;
-const isNumber = (value: unknown): boolean => Number.isFinite(value);
+const isWithin = (value: unknown, max: number): boolean => typeof value === "number" && value >= 0 && value <= max && !Object.is(value, -0);
 const isName = (value: unknown): boolean => typeof value === "string" && isToken(value);
 const isIdentity = (value: unknown): boolean => typeof value === "string" && isId(value);
 const hasSize = (value: Loose, size: number): boolean => Object.keys(value).length === size;
@@ -49,6 +48,15 @@ function plain(value: Loose, name: string, fits: (length: number) => boolean): b
   return true;
 }
 
+/** Turns −0 into 0, as encoding does. So the leader can apply a checked step without decoding its entry. */
+function hasNumber(value: Loose, name: string): boolean {
+  const field = value[name];
+  if (Object.is(field, -0)) value[name] = 0;
+  return Number.isFinite(field);
+}
+
+const SCORE_PARTS = ["time", "cost", "affinity", "quality", "incumbent"];
+
 function isRequirements(value: unknown): boolean {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return false;
   const names = Object.keys(value);
@@ -59,14 +67,14 @@ const REASONS: ReadonlySet<unknown> = new Set(ROUTE_REASONS);
 const CANDIDATES_MAX = 8;
 
 function isCandidate(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 3) || !isName(value.agent) || !isNumber(value.score)) return false;
+  if (!isObject(value) || !hasSize(value, 3) || !isName(value.agent) || !hasNumber(value, "score")) return false;
   const { parts } = value;
   if (!isObject(parts) || !hasSize(parts, 5)) return false;
-  return [parts.time, parts.cost, parts.affinity, parts.quality, parts.incumbent].every(isNumber);
+  return SCORE_PARTS.every((name) => hasNumber(parts, name));
 }
 
 function isRouting(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 4) || !isNumber(value.score) || !REASONS.has(value.reason)) return false;
+  if (!isObject(value) || !hasSize(value, 4) || !hasNumber(value, "score") || !REASONS.has(value.reason)) return false;
   if (value.runnerUp !== null && !isText(value.runnerUp, limits.NAME_LENGTH_MAX)) return false;
   return isListOf(value.candidates, CANDIDATES_MAX, isCandidate);
 }

@@ -1,15 +1,16 @@
 /** Types, messages, limits and errors that all packages share. */
 export { type AddKey, type LimitSpace, type RemoveKey, type SpaceLimits, spaceLimitsSchema } from "./access.ts";
 export { type Body, type BodyHash, type BodyRef, bodyHead, chunkCount, joinBody, type StoredBody, splitBody } from "./body.ts";
+export { BoundedMap } from "./bounded-map.ts";
 export {
   type Canonical,
   CanonicalError,
   canonicalLength,
-  decodeCanonical,
   encodeCanonical,
   encodeCanonicalPairs,
 } from "./canonical.ts";
 export { canonicalFacts } from "./canonical-facts.ts";
+export { decodeCanonical } from "./canonical-reader.ts";
 export { type Choice, choiceOf } from "./choice.ts";
 export {
   checkCommand,
@@ -22,6 +23,7 @@ export {
   encodeCommands,
   encodeDispatchBody,
   encodeMessage,
+  frameFor,
 } from "./codec.ts";
 export type {
   AddSchedule,
@@ -68,6 +70,7 @@ export {
   quantiseScaled,
 } from "./embedding.ts";
 export { encodeLevelEntry, FEATURE_LEVEL, levelOfEntry } from "./feature-level.ts";
+export { isFinishedStep } from "./hot-checks.ts";
 export { localOf, momentOf } from "./local-time.ts";
 export { withUniqueKeys } from "./log-line.ts";
 export type { MembersQuestion, MembersReply, MembersRequest } from "./members.ts";

@@ -4,14 +4,8 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  type Canonical,
-  CanonicalError,
-  canonicalLength,
-  decodeCanonical,
-  encodeCanonical,
-  encodeCanonicalPairs,
-} from "../src/canonical.ts";
+import { type Canonical, CanonicalError, canonicalLength, encodeCanonical, encodeCanonicalPairs } from "../src/canonical.ts";
+import { decodeCanonical } from "../src/canonical-reader.ts";
 import { utf8Length } from "../src/utf8.ts";
 import { json } from "./arbitraries.ts";
 import golden from "./golden/canonical.json" with { type: "json" };

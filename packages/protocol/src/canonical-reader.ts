@@ -1,0 +1,151 @@
+/** Reads the canonical encoding (canonical.ts). */
+import { type Canonical, CanonicalError, DEPTH_MAX, TAG } from "./canonical.ts";
+
+/** Declared here because this package uses only the types of the language itself. Every engine has both classes. */
+declare const TextDecoder: new (
+  label: "utf-8",
+  options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
+/** Used for all but short texts. A checkpoint may hold hundreds of megabytes of outputs, and blocks its coordinator meanwhile. */
+const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+/** Texts up to this length are names and ids, which recur. Making a string and turning it into a field's name takes longer than finding it again. */
+const RECURRING_BYTES_MAX = 32;
+const RECURRING_KEPT = 1024;
+/** Recent ASCII texts, by a hash of their bytes. */
+const recurring: string[] = Array.from({ length: RECURRING_KEPT }, () => "");
+const { charCodeAt } = String.prototype;
+const floatBytes = new DataView(new ArrayBuffer(8));
+
+class Reader {
+  at = 0;
+  readonly bytes: Uint8Array;
+  constructor(bytes: Uint8Array) {
+    // Creates a plain Uint8Array. `slice` of a Buffer from a store or a socket would share its memory, and the values that are read here are kept.
+    this.bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  byte(): number {
+    const value = this.bytes[this.at];
+    if (value === undefined) throw new CanonicalError("cut off");
+    this.at++;
+    return value;
+  }
+
+  unsigned(): number {
+    let value = 0;
+    let scale = 1;
+    for (let i = 0; i < 8; i++) {
+      const byte = this.byte();
+      value += (byte & 127) * scale;
+      if (byte < 128) {
+        if (!Number.isSafeInteger(value)) break;
+        return value;
+      }
+      scale *= 128;
+    }
+    throw new CanonicalError("an integer beyond 2^53");
+  }
+
+  /** Reads a count. Each counted item takes at least one byte, so the count can't exceed the remaining bytes. */
+  count(): number {
+    const value = this.unsigned();
+    if (value > this.bytes.length - this.at) throw new CanonicalError("cut off");
+    return value;
+  }
+
+  float(): number {
+    if (this.bytes.length - this.at < 8) throw new CanonicalError("cut off");
+    for (let i = 0; i < 8; i++) floatBytes.setUint8(i, this.bytes[this.at + i]!);
+    const value = floatBytes.getFloat64(0, false);
+    if (!Number.isFinite(value)) throw new CanonicalError(`${value} has no canonical form`);
+    this.at += 8;
+    return value;
+  }
+
+  raw(length: number): Uint8Array {
+    const value = this.bytes.slice(this.at, this.at + length);
+    this.at += length;
+    return value;
+  }
+
+  text(): string {
+    const length = this.count();
+    const end = this.at + length;
+    if (length > RECURRING_BYTES_MAX) return this.longText(end);
+    const { bytes, at } = this;
+    let hash = length;
+    for (let i = at; i < end; i++) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
+    const place = hash & (RECURRING_KEPT - 1);
+    const known = recurring[place]!;
+    let same = 0;
+    if (known.length === length) while (same < length && charCodeAt.call(known, same) === bytes[at + same]) same++;
+    if (same === length && known.length === length) {
+      this.at = end;
+      return known;
+    }
+    const text = this.longText(end);
+    if (text.length === length) recurring[place] = text;
+    return text;
+  }
+
+  private longText(end: number): string {
+    const { at } = this;
+    this.at = end;
+    try {
+      return strictUtf8.decode(this.bytes.subarray(at, end));
+    } catch {
+      throw new CanonicalError("not UTF-8");
+    }
+  }
+}
+
+function read(from: Reader, depth: number): Canonical {
+  if (depth > DEPTH_MAX) throw new CanonicalError("nested too deeply");
+  const tag = from.byte();
+  switch (tag) {
+    case TAG.null:
+      return null;
+    case TAG.false:
+      return false;
+    case TAG.true:
+      return true;
+    case TAG.integer: {
+      const zigzag = from.unsigned();
+      return zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2;
+    }
+    case TAG.float:
+      return from.float();
+    case TAG.text:
+      return from.text();
+    case TAG.bytes:
+      return from.raw(from.count());
+    case TAG.list: {
+      const length = from.count();
+      const list: Canonical[] = [];
+      for (let i = 0; i < length; i++) list.push(read(from, depth + 1));
+      return list;
+    }
+    case TAG.record: {
+      const length = from.count();
+      const record: { [name: string]: Canonical } = {};
+      for (let i = 0; i < length; i++) {
+        const name = from.text();
+        const value = read(from, depth + 1);
+        // An assignment to __proto__ would change the prototype.
+        if (name !== "__proto__") record[name] = value;
+        else Object.defineProperty(record, name, { value, enumerable: true, writable: true, configurable: true });
+      }
+      return record;
+    }
+    default:
+      throw new CanonicalError(`unknown tag ${tag}`);
+  }
+}
+
+/** Decodes canonical bytes. All of `bytes` must be used. Throws {@link CanonicalError}. */
+export function decodeCanonical(bytes: Uint8Array): Canonical {
+  const from = new Reader(bytes);
+  const value = read(from, 0);
+  if (from.at !== bytes.length) throw new CanonicalError("bytes are left over");
+  return value;
+}
