@@ -4,21 +4,13 @@
  * This is a guess: a message may be lost, or a thread may have ended or dropped its transcript. The worker notices by the hash chain and asks for
  * everything. Kept in memory only, with the same size limit as on the worker's side.
  */
-import { limits } from "@triad/protocol";
-
-interface Sent {
-  /** The last event sent. */
-  readonly seq: number;
-  /** Estimated size of what the actor keeps. */
-  readonly bytes: number;
-}
+import { BoundedMap, limits } from "@triad/protocol";
 
 interface ActorsOfWorker {
   /** The worker's registration. A new process has none of the transcripts. */
   readonly token: number;
-  /** Least recently used first. */
-  readonly actors: Map<string, Sent>;
-  bytes: number;
+  /** The last event sent to each, with the estimated size of what the actor keeps. */
+  readonly actors: BoundedMap<number>;
 }
 
 export class SentTranscripts {
@@ -33,23 +25,16 @@ export class SentTranscripts {
   /** The last event that the actor was sent, or 0 if it needs everything. */
   since(worker: string, token: number, actor: string): number {
     const known = this.workers.get(worker);
-    return known?.token === token ? (known.actors.get(actor)?.seq ?? 0) : 0;
+    return known?.token === token ? (known.actors.get(actor) ?? 0) : 0;
   }
 
   note(worker: string, token: number, actor: string, seq: number, bytes: number): void {
     let known = this.workers.get(worker);
     if (known?.token !== token) {
-      known = { token, actors: new Map(), bytes: 0 };
+      known = { token, actors: new BoundedMap(this.bytesMax) };
       this.workers.set(worker, known);
     }
-    known.bytes += bytes - (known.actors.get(actor)?.bytes ?? 0);
-    known.actors.delete(actor);
-    known.actors.set(actor, { seq, bytes });
-    for (const [oldest, sent] of known.actors) {
-      if (known.bytes <= this.bytesMax) return;
-      known.actors.delete(oldest);
-      known.bytes -= sent.bytes;
-    }
+    known.actors.set(actor, seq, bytes);
   }
 
   /** The worker is gone, and so is what its threads kept. */

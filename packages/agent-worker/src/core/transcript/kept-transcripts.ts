@@ -6,6 +6,7 @@
  * - Memory is bounded, and the least recently used actors are dropped first. Events and facts are frozen, because later steps share them.
  */
 import {
+  BoundedMap,
   type Dispatch,
   type DispatchBody,
   type DispatchHead,
@@ -21,73 +22,59 @@ interface Transcript {
   /** The latest events, frozen, and the size counted for each. */
   readonly events: readonly TranscriptEvent[];
   readonly sizes: readonly number[];
-  readonly facts: FactsDelta;
-}
-
-interface Kept extends Transcript {
+  /** Oldest first. */
+  readonly facts: readonly KeptFact[];
   /** Number and id of the last event. */
   readonly total: number;
   readonly root: string;
-  readonly bytes: number;
 }
+
+type KeptFact = readonly [name: string, value: Json, bytes: number];
+
+const keptFact = (name: string, value: Json): KeptFact => [name, value, name.length + JSON.stringify(value).length];
 
 /** Size of an entry besides its events and facts: key, map slots, objects. */
 const ENTRY_BYTES = 512;
 
 export class KeptTranscripts {
-  private readonly actors = new Map<string, Kept>();
-  private readonly bytesMax: number;
-  private total = 0;
+  private readonly actors: BoundedMap<Transcript>;
 
   constructor(bytesMax: number = 2 * limits.DISPATCH_KEPT_BYTES_MAX) {
-    this.bytesMax = bytesMax;
+    this.actors = new BoundedMap(bytesMax);
   }
 
   get bytes(): number {
-    return this.total;
+    return this.actors.bytes;
   }
 
   /** Completes the dispatch. Undefined if it continues something that is not kept. */
   complete(head: DispatchHead, body: DispatchBody): Dispatch | undefined {
     const actor = `${head.agent}\n${head.conversation}`;
-    const before = this.actors.get(actor);
     const { since, ...rest } = body;
-    const transcript = since === 0 ? wholeOf(body) : continued(before, body);
-    this.forget(actor, before);
-    if (transcript === undefined) return undefined;
-    this.keep(actor, { ...transcript, total: body.eventsTotal, root: body.root, bytes: bytesOf(transcript) });
-    return { ...head, ...rest, events: [...transcript.events], facts: transcript.facts };
-  }
-
-  private forget(actor: string, kept: Kept | undefined): void {
-    if (kept === undefined) return;
-    this.actors.delete(actor);
-    this.total -= kept.bytes;
-  }
-
-  private keep(actor: string, kept: Kept): void {
-    this.actors.set(actor, kept);
-    this.total += kept.bytes;
-    for (const [oldest, other] of this.actors) {
-      if (this.total <= this.bytesMax) return;
-      this.forget(oldest, other);
+    const transcript = since === 0 ? wholeOf(body) : continued(this.actors.get(actor), body);
+    if (transcript === undefined) {
+      this.actors.delete(actor);
+      return undefined;
     }
+    this.actors.set(actor, transcript, bytesOf(transcript));
+    const facts: Record<string, Json> = {};
+    for (const fact of transcript.facts) facts[fact[0]] = fact[1];
+    return { ...head, ...rest, events: [...transcript.events], facts: Object.freeze(facts) };
   }
 }
 
-function wholeOf({ events, facts }: DispatchBody): Transcript {
+function wholeOf({ events, facts, eventsTotal, root }: DispatchBody): Transcript {
   for (const event of events) freezeEvent(event);
-  deepFreeze(facts as Json);
-  return { events, sizes: events.map(eventBytes), facts };
+  const kept = Object.entries(facts).map(([name, value]) => keptFact(name, deepFreeze(value)));
+  return { events, sizes: events.map(eventBytes), facts: kept, total: eventsTotal, root };
 }
 
 /** K1, K2. The kept part may be newer than the leader assumes, so events that are already here are skipped. */
-function continued(kept: Kept | undefined, body: DispatchBody): Transcript | undefined {
+function continued(kept: Transcript | undefined, body: DispatchBody): Transcript | undefined {
   if (kept === undefined || kept.total < body.since) return undefined;
-  const facts: Record<string, Json> = { ...kept.facts };
   const events = [...kept.events];
   const sizes = [...kept.sizes];
-  let { total, root } = kept;
+  let { total, root, facts } = kept;
   for (const event of body.events) {
     if (event.seq <= kept.total) continue;
     if (event.seq !== total + 1 || event.prev !== root) return undefined;
@@ -96,16 +83,20 @@ function continued(kept: Kept | undefined, body: DispatchBody): Transcript | und
     freezeEvent(event);
     events.push(event);
     sizes.push(eventBytes(event));
-    for (const name of Object.keys(event.facts).sort()) {
-      // The order of the names is the age of the facts.
-      delete facts[name];
-      const value = event.facts[name] ?? null;
-      if (value !== null) facts[name] = value;
-    }
+    facts = changed(facts, event.facts);
   }
   if (total !== body.eventsTotal || root !== body.root) return undefined;
   const first = firstKept(sizes);
-  return { events: events.slice(first), sizes: sizes.slice(first), facts: Object.freeze(facts) };
+  return { events: events.slice(first), sizes: sizes.slice(first), facts, total, root };
+}
+
+function changed(before: readonly KeptFact[], delta: FactsDelta): readonly KeptFact[] {
+  const facts = before.filter((fact) => !Object.hasOwn(delta, fact[0]));
+  for (const name of Object.keys(delta).sort()) {
+    const value = delta[name] ?? null;
+    if (value !== null) facts.push(keptFact(name, value));
+  }
+  return facts;
 }
 
 /** Index of the first event that a complete dispatch would hold. It is limited in number and size, but always holds the last event. */
@@ -127,7 +118,8 @@ function freezeEvent(event: TranscriptEvent): void {
 }
 
 function bytesOf({ sizes, facts }: Transcript): number {
-  let bytes = ENTRY_BYTES + JSON.stringify(facts).length;
+  let bytes = ENTRY_BYTES;
+  for (const fact of facts) bytes += fact[2];
   for (const size of sizes) bytes += size;
   return bytes;
 }

@@ -1,8 +1,9 @@
 /**
  * Caches the triples (P, C, M) of a thread's actors by version. An actor whose conversation has not changed finds its own again. The size is estimated and
  * bounded, because idle conversations may number a million. The least recently used triples are dropped first.
+ * Workers need no such cache. It is exported for programs that use it.
  */
-import type { Requirements } from "@triad/protocol";
+import { BoundedMap, type Requirements } from "@triad/protocol";
 import type { Template } from "../template/template.ts";
 
 export interface AgentTriple {
@@ -18,23 +19,20 @@ export interface AgentTriple {
 interface Held {
   readonly version: string;
   readonly triple: AgentTriple;
-  readonly bytes: number;
 }
 
 /** Size of an entry besides its vector: key, version, map slots. */
 const ENTRY_BYTES = 256;
 
 export class TripleCache {
-  private readonly held = new Map<string, Held>();
-  private readonly bytesMax: number;
-  private total = 0;
+  private readonly held: BoundedMap<Held>;
 
   constructor(bytesMax: number) {
-    this.bytesMax = bytesMax;
+    this.held = new BoundedMap(bytesMax);
   }
 
   get bytes(): number {
-    return this.total;
+    return this.held.bytes;
   }
 
   get size(): number {
@@ -44,24 +42,8 @@ export class TripleCache {
   /** Returns the actor's triple of this version. Calls `load` if it is not cached. */
   get(actor: string, version: string, load: () => AgentTriple): AgentTriple {
     const found = this.held.get(actor);
-    if (found !== undefined) this.held.delete(actor);
-    const entry = found?.version === version ? found : this.entryOf(version, load());
-    this.total += entry.bytes - (found?.bytes ?? 0);
-    this.held.set(actor, entry);
-    this.evict(actor);
-    return entry.triple;
-  }
-
-  private entryOf(version: string, triple: AgentTriple): Held {
-    return { version, triple, bytes: ENTRY_BYTES + triple.context.byteLength };
-  }
-
-  private evict(keep: string): void {
-    for (const [actor, entry] of this.held) {
-      if (this.total <= this.bytesMax) return;
-      if (actor === keep) continue;
-      this.held.delete(actor);
-      this.total -= entry.bytes;
-    }
+    const triple = found?.version === version ? found.triple : load();
+    this.held.set(actor, { version, triple }, ENTRY_BYTES + triple.context.byteLength);
+    return triple;
   }
 }

@@ -6,7 +6,7 @@
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt knows their results. The time limit still applies.
  */
 import { type Dispatch, limits, TriadError } from "@triad/protocol";
-import { type AgentTriple, TripleCache } from "../../core/index.ts";
+import type { AgentTriple } from "../../core/index.ts";
 import type { AgentDefinition, TeamDefinition } from "../../define.ts";
 import type { Halt } from "../effects/effect-call.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
@@ -21,8 +21,6 @@ import { StepTurn, type TurnSurroundings } from "./turn.ts";
 const TICK_MS = 25;
 /** Time for a step to end after its signal has fired. */
 export const SETTLE_GRACE_MS = 250;
-/** For the cached triples of one thread. */
-const TRIPLES_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Events for the thread that runs the steps. */
 export interface RunnerEvents {
@@ -48,7 +46,6 @@ export class StepRunner {
   private readonly clock: Clock;
   private readonly events: RunnerEvents;
   private readonly surroundings: TurnSurroundings;
-  private readonly triples = new TripleCache(TRIPLES_BYTES_MAX);
   private readonly running = new Map<number, Running>();
   private cancelTick: (() => void) | undefined;
 
@@ -64,7 +61,7 @@ export class StepRunner {
   }
 
   get stateBytes(): number {
-    return this.triples.bytes + this.surroundings.memory.bytes;
+    return this.surroundings.memory.bytes;
   }
 
   run(dispatch: Dispatch): void {
@@ -75,9 +72,7 @@ export class StepRunner {
       this.events.ended(fence, { kind: "failed", ...failure, serviceMs: 0 });
       return;
     }
-    const turn = new StepTurn(dispatch, agent, this.tripleOf(agent, dispatch), this.surroundings, (how, asks) =>
-      this.halt(fence, how, asks),
-    );
+    const turn = new StepTurn(dispatch, agent, tripleOf(agent, dispatch), this.surroundings, (how, asks) => this.halt(fence, how, asks));
     const startedAtMs = this.clock.monotonicMs();
     this.running.set(fence, { dispatch, turn, startedAtMs, timeoutAtMs: startedAtMs + agent.timeoutMs, ending: undefined });
     this.armTick();
@@ -250,16 +245,11 @@ export class StepRunner {
     }
     if (this.running.size > 0) this.armTick();
   }
+}
 
-  private tripleOf(agent: AgentDefinition, dispatch: Dispatch): AgentTriple {
-    return this.triples.get(`${dispatch.agent}\n${dispatch.conversation}`, `${agent.prompt.version} ${dispatch.root}`, () => ({
-      prompt: agent.template,
-      promptVersion: agent.prompt.version,
-      // A copy. The bytes are a view into the frame of a whole loop turn, and the cache would keep that frame alive.
-      context: dispatch.context.slice(),
-      capabilities: agent.capabilities,
-    }));
-  }
+/** Each step changes the conversation, and with it the context. So a triple is not kept for the next one. */
+function tripleOf({ template, prompt, capabilities }: AgentDefinition, { context }: Dispatch): AgentTriple {
+  return { prompt: template, promptVersion: prompt.version, context, capabilities };
 }
 
 /** If a later attempt succeeds, this log line is the only trace of the failed one. */

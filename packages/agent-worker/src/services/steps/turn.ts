@@ -156,7 +156,7 @@ export class StepTurn implements Turn {
   }
 
   get context(): Float32Array {
-    // A copy: later steps use the triple's own bytes.
+    // A copy: the triple's bytes are a view into the frame of many steps.
     this.contextVector ??= this.triple.context.length === 0 ? new Float32Array(CONTEXT_DIM) : floatsFromBytes(this.triple.context).slice();
     return this.contextVector;
   }

@@ -7,7 +7,7 @@
  * - Lists are in key order, whatever is cached or unflushed.
  */
 import { existsSync } from "node:fs";
-import { decodeCanonical, encodeCanonical } from "@triad/protocol";
+import { BoundedMap, decodeCanonical, encodeCanonical } from "@triad/protocol";
 import { open, type RootDatabase } from "lmdb";
 import type { HistoryReader } from "../../ports.ts";
 import type { Checkpoint, StoredForms } from "../../rules/state/checkpoint.ts";
@@ -23,7 +23,7 @@ import { type CheckpointPart, UnflushedWrites, type Written } from "./unflushed-
 const LISTS_CACHED = 5_000;
 /** The size of lmdb's address space. The file only grows as needed. */
 const MAP_BYTES = 64 * 1024 ** 3;
-/** Kinds of records that steps read. All others are written once and read by people. */
+/** Kinds of records that steps read again and again. Caching the others would only make work for the garbage collector. */
 const CACHED_KINDS = new Set([
   "meta",
   "config",
@@ -38,7 +38,6 @@ const CACHED_KINDS = new Set([
   "conv",
   "ctx",
   "key",
-  "event",
   "fact",
   "staged",
 ]);
@@ -65,14 +64,6 @@ function listPrefixOf(key: string): string | undefined {
   if (kind === "agent" || kind === "worker") return `${kind}/`;
   const second = key.indexOf("/", kind.length + 1);
   return key.slice(0, second + 1);
-}
-
-function remember<V>(cache: Map<string, V>, key: string, value: V, most: number): void {
-  cache.delete(key);
-  cache.set(key, value);
-  if (cache.size <= most) return;
-  const oldest = cache.keys().next();
-  if (!oldest.done) cache.delete(oldest.value);
 }
 
 /** Reads the store without filling the caches that running steps need. */
@@ -107,7 +98,7 @@ export class StateStore extends StateReader {
   private db: RootDatabase<Uint8Array, string>;
   private readonly unflushed = new UnflushedWrites();
   private readonly records = new RecordCache();
-  private readonly lists = new Map<string, Map<string, StateRecord>>();
+  private readonly lists = new BoundedMap<Map<string, StateRecord>>(LISTS_CACHED);
   private readonly onFailure: (error: Error) => void;
   private flushing: Promise<void> | undefined;
   private copying: Promise<void> | undefined;
@@ -157,7 +148,7 @@ export class StateStore extends StateReader {
     if (cached !== undefined) return cached;
     const kind = kindOf(key);
     if (RARE_KINDS.has(kind) && !this.rare.has(kind)) return undefined;
-    const bytes = this.db.get(key);
+    const bytes = this.db.getBinaryFast(key);
     if (bytes === undefined) return undefined;
     const record = decodeCanonical(bytes) as unknown as StateRecord;
     if (CACHED_KINDS.has(kind)) this.records.set(key, record, bytes.length);
@@ -168,7 +159,7 @@ export class StateStore extends StateReader {
     const cached = this.lists.get(prefix);
     if (cached !== undefined) return cached;
     const found = this.read(prefix, Number.POSITIVE_INFINITY);
-    if (LISTED_KINDS.has(kindOf(prefix))) remember(this.lists, prefix, found, LISTS_CACHED);
+    if (LISTED_KINDS.has(kindOf(prefix))) this.lists.set(prefix, found, 1);
     return found;
   }
 
@@ -202,7 +193,7 @@ export class StateStore extends StateReader {
     if (waiting !== undefined) return waiting ?? undefined; // Null: removed, whatever the cache and the disk still contain.
     const cached = this.records.get(key);
     if (cached !== undefined) return cached;
-    const bytes = this.db.get(key);
+    const bytes = this.db.getBinaryFast(key);
     return bytes === undefined ? undefined : (decodeCanonical(bytes) as unknown as StateRecord);
   }
 
@@ -247,7 +238,7 @@ export class StateStore extends StateReader {
     else if (list.has(key)) list.set(key, record);
     else {
       list.set(key, record);
-      this.lists.set(prefix, new Map([...list].sort(([a], [b]) => compareKeys(a, b))));
+      this.lists.set(prefix, new Map([...list].sort(([a], [b]) => compareKeys(a, b))), 1);
     }
   }
 
@@ -275,7 +266,8 @@ export class StateStore extends StateReader {
   private async write({ checkpoint, records, forms }: CheckpointPart): Promise<void> {
     const { db } = this;
     const { bytes, ends } = forms;
-    await db.transaction(() => {
+    // A batch is one transaction, which lmdb's own thread writes.
+    await db.batch(() => {
       let at = 0;
       records.entries.forEach((written, key) => {
         if (written === null) void db.remove(key);
