@@ -11,12 +11,15 @@ type Receive = (error: Error | null, message: Msg) => void;
 
 interface Listener {
   readonly owner: LocalConnection;
-  readonly pattern: readonly string[];
+  readonly subject: string;
   readonly receive: Receive;
 }
 
 export class LocalNats {
-  private readonly listeners = new Set<Listener>();
+  /** By the subject or pattern that they listen to. */
+  private readonly listeners = new Map<string, Set<Listener>>();
+  /** The few subjects with wildcards. */
+  private readonly patterns = new Map<string, RegExp>();
   private inboxes = 0;
   private due: (() => void)[] = [];
 
@@ -31,21 +34,37 @@ export class LocalNats {
   }
 
   listen(listener: Listener): () => void {
-    this.listeners.add(listener);
-    return () => void this.listeners.delete(listener);
+    const { subject } = listener;
+    this.listeners.set(subject, (this.listeners.get(subject) ?? new Set<Listener>()).add(listener));
+    if (/[*>]/.test(subject)) this.patterns.set(subject, patternOf(subject));
+    return () => this.remove(listener);
+  }
+
+  private remove(listener: Listener): void {
+    const others = this.listeners.get(listener.subject);
+    if (others?.delete(listener) !== true || others.size > 0) return;
+    this.listeners.delete(listener.subject);
+    this.patterns.delete(listener.subject);
   }
 
   leave(owner: LocalConnection): void {
-    for (const listener of this.listeners) if (listener.owner === owner) this.listeners.delete(listener);
+    for (const some of this.listeners.values()) for (const listener of some) if (listener.owner === owner) this.remove(listener);
   }
 
   /** @returns the number of listeners */
   publish(from: LocalConnection, subject: string, data: Uint8Array, reply: string | undefined): number {
-    const tokens = subject.split(".");
-    const found = [...this.listeners].filter(({ owner, pattern }) => !(owner === from && from.noEcho) && matches(pattern, tokens));
-    for (const listener of found)
-      this.soon(() => this.listeners.has(listener) && listener.receive(null, this.messageOf(subject, data, reply)));
-    return found.length;
+    let count = 0;
+    const deliver = (some: ReadonlySet<Listener> | undefined): void =>
+      some?.forEach((listener) => {
+        if (listener.owner === from && from.noEcho) return;
+        count++;
+        this.soon(() => some.has(listener) && listener.receive(null, this.messageOf(subject, data, reply)));
+      });
+    deliver(this.listeners.get(subject));
+    this.patterns.forEach((pattern, name) => {
+      if (pattern.test(subject)) deliver(this.listeners.get(name));
+    });
+    return count;
   }
 
   /** Follows L1. */
@@ -71,6 +90,8 @@ export class LocalNats {
 
 class LocalConnection {
   readonly info: { readonly max_payload: number } = { max_payload: limits.FRAME_BYTES_MAX };
+  /** For `frameFor`. */
+  readonly isInProcess = true;
   readonly noEcho: boolean;
   private readonly bus: LocalNats;
   private readonly end: PromiseWithResolvers<undefined> = Promise.withResolvers<undefined>();
@@ -86,7 +107,7 @@ class LocalConnection {
   }
 
   subscribe(subject: string, { callback }: { readonly callback: Receive }): Pick<Subscription, "unsubscribe"> {
-    return { unsubscribe: this.bus.listen({ owner: this, pattern: subject.split("."), receive: callback }) };
+    return { unsubscribe: this.bus.listen({ owner: this, subject, receive: callback }) };
   }
 
   request(subject: string, data: Uint8Array, { timeout }: { readonly timeout: number }): Promise<Msg> {
@@ -131,10 +152,7 @@ class LocalConnection {
 /** Publishes the answers to requests. It has no subscriptions of its own, so every listener gets them. */
 const OUTSIDE = new LocalConnection(new LocalNats(), false);
 
-function matches(pattern: readonly string[], tokens: readonly string[]): boolean {
-  for (const [i, wanted] of pattern.entries()) {
-    if (wanted === ">") return tokens.length > i;
-    if (tokens[i] === undefined || (wanted !== "*" && wanted !== tokens[i])) return false;
-  }
-  return pattern.length === tokens.length;
+function patternOf(subject: string): RegExp {
+  const tokens = subject.split(".").map((token) => (token === ">" ? ".+" : token === "*" ? "[^.]+" : token.replace(/\W/g, "\\$&")));
+  return new RegExp(`^${tokens.join("\\.")}$`);
 }

@@ -11,6 +11,7 @@ import {
   decodeMessage,
   type Envelope,
   encodeMessage,
+  frameFor,
   type InboxMessage,
   type LiveEvent,
   type MembersQuestion,
@@ -59,7 +60,7 @@ export class NatsMessenger implements Messenger, ChunkPeers {
   private publish(subject: string, message: Message): void {
     if (!this.connected) return;
     try {
-      this.connection.publish(subject, encodeMessage(message));
+      this.connection.publish(subject, frameFor(this.connection, message));
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       this.options.dropped("tooLarge", subject);
@@ -221,7 +222,7 @@ export class NatsMessenger implements Messenger, ChunkPeers {
   /** An answer may be larger than a frame, depending on the request. An exception here would end the process. */
   private encodeReply(reply: Message, subject: string): Uint8Array {
     try {
-      return encodeMessage(reply);
+      return frameFor(this.connection, reply);
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       this.options.dropped("tooLarge", subject);

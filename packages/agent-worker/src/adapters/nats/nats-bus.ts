@@ -3,7 +3,7 @@
  * the NATS client, because it would queue old messages and deliver them after the reconnect.
  */
 import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
-import { decodeMessage, encodeMessage, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
+import { decodeMessage, encodeMessage, frameFor, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
 import type { Answer, Bus } from "../../services/ports.ts";
@@ -49,7 +49,7 @@ export class NatsBus implements Bus {
       this.seek(this.isHeard);
       this.isHeard = true;
     }
-    this.connection.publish(subject, encodeMessage(message), isBeat ? { reply: this.unheardInbox } : {});
+    this.connection.publish(subject, frameFor(this.connection, message), isBeat ? { reply: this.unheardInbox } : {});
   }
 
   private seek(isReached: boolean): void {
@@ -60,7 +60,7 @@ export class NatsBus implements Bus {
 
   async request(subject: string, message: Message, timeoutMs: number): Promise<Answer> {
     if (!this.connected) return { kind: "disconnected" };
-    const bytes = encodeMessage(message);
+    const bytes = frameFor(this.connection, message);
     try {
       const reply = await this.connection.request(subject, bytes, { timeout: timeoutMs });
       const decoded = this.decode(reply);
