@@ -7,7 +7,16 @@
  * Q2: No promise stays open. Each one is settled by apply, by loss of leadership, or by stop.
  * Q3: Nothing is appended that can't be decoded again. Once committed, it would crash every coordinator, again at each start.
  */
-import { type Command, type CommandResult, checkCommand, encodeCommands, limits, type Pick, TriadError } from "@triad/protocol";
+import {
+  type Command,
+  type CommandResult,
+  checkCommand,
+  encodeCommands,
+  isFinishedStep,
+  limits,
+  type Pick,
+  TriadError,
+} from "@triad/protocol";
 import { PROPOSAL_BYTES_MAX, type ProposeOutcome } from "../log/driver/raft-driver.ts";
 import type { Clock } from "../ports.ts";
 import type { Load } from "./live/load.ts";
@@ -33,10 +42,14 @@ interface Waiting {
 interface Planned extends Waiting {
   readonly planned: Command;
   readonly picks: readonly Pick[];
+  /** A finished step in the form that decoding gives. Other commands may have undefined fields or half characters. */
+  readonly isPlain: boolean;
 }
 
 interface Pending {
   readonly term: number;
+  /** The log time. */
+  readonly at: number;
   readonly items: readonly Planned[];
 }
 
@@ -101,14 +114,22 @@ export class ProposalQueue {
         item.resolve({ ...plan.result, index: this.ports.appliedIndex() });
         continue;
       }
-      const flaw = flawOf(plan.command);
+      const isPlain = isFinishedStep(plan.command as unknown);
+      const flaw = isPlain ? undefined : flawOf(plan.command);
       if (flaw !== undefined) {
         item.resolve({ outcome: "refused", code: "TRIAD_BAD_REQUEST", ...flaw, index: this.ports.appliedIndex() });
         continue;
       }
       // Counted now, so that the next command of this batch sees the load.
       this.ports.load.add(plan.picks);
-      planned.push({ ...item, planned: plan.command, picks: plan.picks });
+      planned.push({
+        command: item.command,
+        resolve: item.resolve,
+        reject: item.reject,
+        planned: plan.command,
+        picks: plan.picks,
+        isPlain,
+      });
     }
     // Settings get the first entry for themselves, because log time may advance from the next entry on.
     if (planned[0]?.planned.type === "SetConfig") this.append(planned.splice(0, 1), nowMs);
@@ -120,8 +141,9 @@ export class ProposalQueue {
   /** Appends one entry, or splits the items in halves if it would be too large. */
   private append(items: readonly Planned[], nowMs: number): void {
     if (items.length === 0) return;
+    const at = this.logTime(nowMs);
     const data = encodeCommands(
-      this.logTime(nowMs),
+      at,
       items.map((item) => item.planned),
     );
     if (data.length > limits.ENTRY_BYTES_MAX && items.length > 1) {
@@ -140,7 +162,7 @@ export class ProposalQueue {
     }
     const outcome = this.ports.append(data);
     if (outcome.ok) {
-      this.pending.set(outcome.index, { term: outcome.term, items });
+      this.pending.set(outcome.index, { term: outcome.term, at, items });
       return;
     }
     for (const item of items) {
@@ -154,6 +176,13 @@ export class ProposalQueue {
     if (at === undefined) return nowMs;
     const isConfigured = [...this.pending.values()].some(({ items }) => items.some(({ planned }) => planned.type === "SetConfig"));
     return isConfigured ? nowMs : at;
+  }
+
+  /** The content of an entry of plain steps that was proposed here, so that it need not be decoded. */
+  contentOf({ index, term }: { readonly index: number; readonly term: number }): { at: number; commands: Command[] } | undefined {
+    const pending = this.pending.get(index);
+    if (pending?.term !== term || pending.items.some(({ isPlain }) => !isPlain)) return undefined;
+    return { at: pending.at, commands: pending.items.map(({ planned }) => planned) };
   }
 
   /** The entry at this index was applied. Answers its commands, or rejects them if another entry took its place. */

@@ -259,7 +259,7 @@ export class Replica {
       }
       return;
     }
-    const { at, commands, weight, ...applied } = this.machine.apply(entry.data);
+    const { at, commands, weight, ...applied } = this.machine.apply(entry.data, this.queue.contentOf(entry));
     this.onlySteps &&= commands.every(({ type }) => STEP_COMMANDS.has(type)) && !applied.events.some(({ kind }) => kind === "taskEnded");
     state.commit(applied.writes, mark);
     this.index.note(applied.writes);

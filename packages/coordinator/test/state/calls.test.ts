@@ -4,7 +4,6 @@ import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { awaitedTasks } from "../../src/api/views/called-tasks.ts";
 import { journalFor } from "../../src/rules/state/journal.ts";
-import { keys } from "../../src/rules/state/keys.ts";
 import { fenceOf, finished, type MemoryState, manifest, openTask, pick, ready, registerTeam } from "./memory-state.ts";
 
 function begun(more: Parameters<typeof openTask>[1] = {}): MemoryState {
@@ -198,7 +197,7 @@ it("a question of a called agent reaches those who follow the caller, and leaves
   state.one(waits(state), 1_002);
   const place = { task: "t-1", step: 1, member: 0, fence: fenceOf(state, "t-1") };
   state.one({ type: "EffectIntended", ...place, n: 1, name: "ask", inputDigest: "q", onDoubt: "ask", question: "How many?" }, 1_003);
-  expect([...state.list(keys.taskEvents("t")).values()].at(-1)).toMatchObject({
+  expect(state.eventsOf("t").at(-1)).toMatchObject({
     event: "waiting",
     effect: 1,
     called: { task: "t-1", step: 1 },

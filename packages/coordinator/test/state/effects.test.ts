@@ -175,7 +175,7 @@ describe("a step that waits for a person", () => {
   it("has no worker, shows `waiting`, and can't be assigned", () => {
     const state = waiting();
     expect(state.tx.task("t")?.status).toBe("waiting");
-    expect([...state.list(keys.taskEvents("t")).values()].at(-1)).toMatchObject({ event: "waiting", step: 1, text: "pay" });
+    expect(state.eventsOf("t").at(-1)).toMatchObject({ event: "waiting", step: 1, text: "pay" });
     assign(state);
     expect(member(state)).toMatchObject({ state: "parked", fence: 0 });
   });

@@ -13,7 +13,7 @@ import type { StateEvent } from "../../src/rules/state/application.ts";
 import { applyEntry } from "../../src/rules/state/apply.ts";
 import { hashWrites } from "../../src/rules/state/checkpoint.ts";
 import { compareKeys, keys } from "../../src/rules/state/keys.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import type { StateRecord, TaskEventRecord } from "../../src/rules/state/records.ts";
 import { digestOf } from "../../src/rules/state/registry.ts";
 import { StateReader } from "../../src/rules/state/state-reader.ts";
 import { Transaction, type Writes } from "../../src/rules/state/transaction.ts";
@@ -27,6 +27,10 @@ export class MemoryState extends StateReader {
 
   get(key: string): StateRecord | undefined {
     return this.records.get(key);
+  }
+
+  eventsOf(task: string): readonly TaskEventRecord[] {
+    return Array.from({ length: this.task(task)?.events ?? 0 }, (_, i) => this.taskEvent(task, i + 1)).flatMap((event) => event ?? []);
   }
 
   list(prefix: string): ReadonlyMap<string, StateRecord> {

@@ -3,7 +3,6 @@ import { type EffectIntended, limits } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { sleepsUntil } from "../../src/rules/state/conversation-order.ts";
 import { asked } from "../../src/rules/state/journal.ts";
-import { keys } from "../../src/rules/state/keys.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 function begun(): MemoryState {
@@ -41,7 +40,7 @@ it("a step asks all its questions at once, and those without an answer again", (
   expect([state.tx.task("t")?.status, waitsFor(state)]).toEqual(["waiting", [1, 2]]);
   state.one(waits(state), 1_002);
   expect([state.tx.task("t")?.status, waitsFor(state)]).toEqual(["waiting", [1, 2]]);
-  expect([...state.list(keys.taskEvents("t")).values()].slice(-2)).toMatchObject([
+  expect(state.eventsOf("t").slice(-2)).toMatchObject([
     { event: "waiting", effect: 1 },
     { event: "waiting", effect: 2 },
   ]);
@@ -50,7 +49,7 @@ it("a step asks all its questions at once, and those without an answer again", (
   expect(state.one(asks(state, 1, { more: false }), 1_005)).toMatchObject({ effect: { parked: true } });
   expect(waitsFor(state)).toEqual([1]);
   // Nobody is notified twice.
-  expect([...state.list(keys.taskEvents("t")).values()].filter((event) => "event" in event && event.event === "waiting")).toHaveLength(2);
+  expect(state.eventsOf("t").filter((event) => event.event === "waiting")).toHaveLength(2);
 });
 
 it("a question is withdrawn if the step does not ask it again", () => {

@@ -7,6 +7,7 @@ import { appendEvent } from "../transcript/transcript.ts";
 import { type MaybeStored, releaseBody, retainBody } from "./bodies.ts";
 import { keys } from "./keys.ts";
 import type { ConversationRecord, TaskEventRecord, TaskRecord } from "./records.ts";
+import { addTaskEvent } from "./task-events.ts";
 import type { Transaction } from "./transaction.ts";
 
 /** SHA-256 as lower-case hex. Injected, so that core needs no library. */
@@ -115,7 +116,7 @@ export class Application {
       n,
       at: this.at,
     };
-    this.tx.put(keys.taskEvent(task.id, n), record);
+    addTaskEvent(this.tx, task.id, record);
     this.emit({ kind: "taskEvent", task: task.id, record });
     return { ...task, events: n };
   }

@@ -68,7 +68,7 @@ export function commitStep(
   });
   const version = versionOfWorker(tx, member.worker);
   const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
-  learnCommitted(app, name, member.requires, measure, partial.quality, version);
+  if (!app.rehearsal) learnCommitted(app, name, member.requires, measure, partial.quality, version);
   prove(app, version);
   const receiver = receiverOf(app, task, next, closing.picks);
   if (task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0))

@@ -12,6 +12,28 @@ const padded = (value: number): string => {
   return ZEROS.slice(digits.length) + digits;
 };
 
+const KEYS_KEPT = 2_048;
+
+/**
+ * Keeps the last key of each id, for records that a step reads several times. A key that is put together again must be copied and hashed again, which takes
+ * longer than the read.
+ */
+function kept<A, B>(keyOf: (id: string, a: A, b: B) => string): (id: string, a: A, b: B) => string {
+  const known = new Map<string, { a: A; b: B; key: string }>();
+  return (id, a, b) => {
+    const last = known.get(id);
+    if (last !== undefined && last.a === a && last.b === b) return last.key;
+    if (known.size >= KEYS_KEPT) known.clear();
+    const key = keyOf(id, a, b);
+    known.set(id, { a, b, key });
+    return key;
+  };
+}
+
+type ById = (id: string) => string;
+type ByNumber = (id: string, n: number) => string;
+type ByMember = (task: string, step: number, member: number) => string;
+
 export const keys = {
   meta: "meta",
   config: "config",
@@ -20,18 +42,18 @@ export const keys = {
   /** The cluster's members. Absent until the first change. */
   members: "members",
   team: "team",
-  agent: (name: string): string => `agent/${name}`,
+  agent: kept((id) => `agent/${id}`) as ById,
   agents: "agent/",
   /** One part of a team that is not complete yet. */
   stagedPart: (digest: string, part: number): string => `staged/${digest}/${padded(part)}`,
   /** How the tasks are shared between versions of the team. Absent while there was only one. */
   rollout: "rollout",
-  version: (id: string): string => `version/${id}`,
+  version: kept((id) => `version/${id}`) as ById,
   versions: "version/",
   /** An agent as declared by a version that is not the current one. Agents of the current version are under `agent/`. */
   versionAgent: (version: string, name: string): string => `vagent/${version}/${name}`,
   versionAgents: (version: string): string => `vagent/${version}/`,
-  worker: (id: string): string => `worker/${id}`,
+  worker: kept((id) => `worker/${id}`) as ById,
   workers: "worker/",
   /** By the digest of its secret. */
   accessKey: (digest: string): string => `access/${digest}`,
@@ -50,12 +72,12 @@ export const keys = {
   idempotency: (key: string): string => `key/${key}`,
   /** By the digest of the request. */
   request: (digest: string): string => `request/${digest}`,
-  task: (id: string): string => `task/${id}`,
+  task: kept((id) => `task/${id}`) as ById,
   /** Marks unfinished tasks, so that a restart finds them without reading all tasks. */
   open: (task: string): string => `open/${task}`,
   opens: "open/",
-  input: (task: string): string => `input/${task}`,
-  step: (task: string, n: number): string => `step/${task}/${padded(n)}`,
+  input: kept((id) => `input/${id}`) as ById,
+  step: kept((task, n: number) => `step/${task}/${padded(n)}`) as ByNumber,
   steps: (task: string): string => `step/${task}/`,
   partial: (task: string, step: number, member: number): string => `partial/${task}/${padded(step)}/${padded(member)}`,
   partials: (task: string, step: number): string => `partial/${task}/${padded(step)}/`,
@@ -64,14 +86,15 @@ export const keys = {
     `effect/${task}/${padded(step)}/${padded(member)}/${padded(n)}`,
   effects: (task: string, step: number, member: number): string => `effect/${task}/${padded(step)}/${padded(member)}/`,
   allEffects: (task: string): string => `effect/${task}/`,
-  journal: (task: string, step: number, member: number): string => `journal/${task}/${padded(step)}/${padded(member)}`,
+  journal: kept((task, step: number, member: number) => `journal/${task}/${padded(step)}/${padded(member)}`) as ByMember,
   /** The k-th failed attempt of a member's step. */
   failure: (task: string, step: number, member: number, k: number): string =>
     `failure/${task}/${padded(step)}/${padded(member)}/${padded(k)}`,
   failures: (task: string, step: number, member: number): string => `failure/${task}/${padded(step)}/${padded(member)}/`,
+  /** One event, from before feature level 2. */
   taskEvent: (task: string, n: number): string => `tev/${task}/${padded(n)}`,
-  taskEvents: (task: string): string => `tev/${task}/`,
-  conversation: (id: string): string => `conv/${id}`,
+  taskEventPage: kept((task, page: number) => `tevs/${task}/${page}`) as ByNumber,
+  conversation: kept((id) => `conv/${id}`) as ById,
   fact: (conversation: string, name: string): string => `fact/${conversation}/${name}`,
   facts: (conversation: string): string => `fact/${conversation}/`,
   context: (conversation: string, agent: string): string => `ctx/${conversation}/${agent}`,

@@ -29,11 +29,13 @@ import type { MembersRecord } from "./members.ts";
 import type { NoticeRecords } from "./notice-records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
+import type { TaskEventPage, TaskEventRecord } from "./task-events.ts";
 import type { RolloutRecord, VersionAgentRecord, VersionFigures, VersionRecord } from "./version-records.ts";
 
 export type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
 export type { ScheduleRecord } from "./schedule-records.ts";
 export type { RolloutRecord, VersionFigures } from "./version-records.ts";
+export type { TaskEventRecord };
 
 export interface MetaRecord {
   /** Commands applied so far. Fences and tokens are derived from it, so it never decreases. */
@@ -289,23 +291,6 @@ export interface StepRecord {
   readonly version?: string;
 }
 
-export interface TaskEventRecord {
-  readonly n: number;
-  readonly event: "accepted" | "routed" | "step" | "waiting" | "retried" | EndStatus;
-  readonly at: number;
-  readonly step: number;
-  readonly member: number;
-  readonly agent: string;
-  readonly worker: string;
-  readonly attempt: number;
-  readonly fence: number;
-  readonly text: string;
-  /** For `waiting`, from level 1 on: the number of the effect. */
-  readonly effect?: number;
-  /** From level 2 on: the question belongs to this task, which the event's task or one of its calls has called. */
-  readonly called?: { readonly task: string; readonly step: number };
-}
-
 export interface ConversationRecord {
   readonly id: string;
   readonly root: string;
@@ -374,6 +359,7 @@ export type StateRecord =
   | FailureRecord
   | StepRecord
   | TaskEventRecord
+  | TaskEventPage
   | ConversationRecord
   | ContextRecord
   | Fact

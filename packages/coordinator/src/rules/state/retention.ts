@@ -12,6 +12,7 @@ import { forgetRequests } from "./known-requests.ts";
 import type { ConversationRecord, DueRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import { dropStaged, isStagedDue } from "./staging.ts";
 import type { StateReader } from "./state-reader.ts";
+import { removeTaskEvents } from "./task-events.ts";
 import { isVersionDue } from "./version-choice.ts";
 
 /** Schedules an ended task for removal, and its key for when that is old enough as well. */
@@ -97,7 +98,7 @@ function removeSteps(app: Application, { id, steps, events }: TaskRecord): void 
     for (const body of bodiesOfStep(step)) app.release(body);
     app.tx.remove(keys.step(id, n));
   }
-  for (let n = 1; n <= events; n++) app.tx.remove(keys.taskEvent(id, n));
+  removeTaskEvents(app.tx, id, events);
 }
 
 function removeEvents(app: Application, { id, events }: ConversationRecord): void {

@@ -52,11 +52,12 @@ export class StateMachine {
   /**
    * Computes the writes of an entry. The caller must add them to the state before the next entry. Throws TRIAD_FRAME_INVALID if the entry can't be
    * decoded.
+   * @param decoded the content of `data`, if the caller has it already
    */
-  apply(data: Uint8Array): AppliedEntry {
+  apply(data: Uint8Array, decoded?: ReturnType<typeof decodeCommands>): AppliedEntry {
     const raised = levelOfEntry(data);
     if (raised !== undefined) return this.raise(raised);
-    const { at, commands } = decodeCommands(data, ENTRY_DECODE_BYTES_MAX);
+    const { at, commands } = decoded ?? decodeCommands(data, ENTRY_DECODE_BYTES_MAX);
     return { ...this.rules.applyEntry(this.state, commands, at, this.sha256), commands, at, weight: commands.length };
   }
 

@@ -27,6 +27,7 @@ import {
   type WorkerRecord,
 } from "./records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
+import { readTaskEvent } from "./task-events.ts";
 import type { RolloutRecord, VersionAgentRecord, VersionRecord } from "./version-records.ts";
 
 /** Synchronous, consistent reads of Φ at one applied index. */
@@ -135,7 +136,7 @@ export abstract class StateReader implements StateSource {
     return [...this.list(keys.conversationTasks(conversation)).values()] as ConversationTaskRecord[];
   }
   taskEvent(task: string, n: number): TaskEventRecord | undefined {
-    return this.get(keys.taskEvent(task, n)) as TaskEventRecord | undefined;
+    return readTaskEvent(this, task, n);
   }
   failure(task: string, step: number, member: number, k: number): FailureRecord | undefined {
     return this.get(keys.failure(task, step, member, k)) as FailureRecord | undefined;

@@ -43,7 +43,7 @@ export function owned(app: Application, report: StepReport): Owned | CommandResu
   if (task.step === null || member === undefined || member.fence !== report.fence) return fenced(app, task, member);
   if (member.state === "finished") return { outcome: "duplicate", task: task.id };
   if (member.state !== "assigned") return fenced(app, task, member);
-  return { task: { ...task, step: task.step }, member };
+  return { task: task as Owned["task"], member };
 }
 
 function fenced(app: Application, task: TaskRecord, member: Member | undefined): CommandResult {

@@ -5,6 +5,7 @@
  * Invariant: whatever a worker sends, the result is finite and ‖E‖ ≤ 1 (up to float32 rounding).
  */
 import { CONTEXT_DIM } from "@triad/protocol";
+import { newVector } from "./new-vector.ts";
 
 /** The weight of a new step in the average. An agent's evidence covers about its last four steps in a conversation. */
 export const EVIDENCE_SHARE = 0.25;
@@ -47,7 +48,8 @@ export function foldEvidence(
   share: number = EVIDENCE_SHARE,
 ): Float32Array {
   if (evidence === undefined) return current ?? new Float32Array(CONTEXT_DIM);
-  const result = new Float32Array(CONTEXT_DIM);
+  // A profile stays in memory for long, so it shares no buffer.
+  const result = share === PROFILE_SHARE ? new Float32Array(CONTEXT_DIM) : newVector(CONTEXT_DIM);
   if (current === undefined) result.set(evidence);
   else for (let k = 0; k < CONTEXT_DIM; k++) result[k] = current[k]! + share * (evidence[k]! - current[k]!);
   return result;

@@ -11,6 +11,7 @@
  */
 import { CONTEXT_DIM, type NegotiationExperiment } from "@triad/protocol";
 import { declaredBound, declaredWeights } from "./declared-graph.ts";
+import { newVector } from "./new-vector.ts";
 import { secantSquare, soloSecantSquare } from "./secant.ts";
 import { lipschitzBound, type TeamWeights, trustWeights, uniformWeights } from "./team-weights.ts";
 import { soloRounds, type TransitionField, transitionStep, type Vector } from "./transition-step.ts";
@@ -100,7 +101,7 @@ function moveInTurn(before: readonly Vector[], movers: readonly number[], field:
   let state = before;
   let secant = 0;
   for (const index of movers) {
-    const stored = soloRounds(state, index, experiment?.rounds ?? ROUNDS, alpha, field, new Float32Array(state[index]!.length));
+    const stored = soloRounds(state, index, experiment?.rounds ?? ROUNDS, alpha, field, newVector(state[index]!.length));
     const rejected = faultOf(stored, stepPolicy);
     if (rejected !== null) return { state, indices: [], rejected, secantSquare: 0 };
     // The receiver must use the committed values, without digits that float32 can't store.

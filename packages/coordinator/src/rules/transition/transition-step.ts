@@ -55,7 +55,8 @@ export function soloRounds<V extends Vector = Float64Array<ArrayBuffer>>(
   const kept = 1 - alpha * stiffness;
   let [keeps, takes] = [1, 0];
   for (let round = 0; round < rounds; round++) [keeps, takes] = [keeps * kept, takes * kept + alpha];
-  for (let k = 0; k < into.length; k++) into[k] = keeps * own[k]! + takes * pull[k]!;
+  const { length } = into;
+  for (let k = 0; k < length; k++) into[k] = keeps * own[k]! + takes * pull[k]!;
   return into;
 }
 
@@ -67,7 +68,7 @@ function stiffnessOf(member: number, field: TransitionField): number {
 }
 
 /** Reused by all calls, because each result is used before the next call. */
-let pull = new Float64Array(0);
+let lastPull = new Float64Array(0);
 
 /**
  * λ Σ_j w_ij C_j + β E_i: the weighted sum of the positions that pull the member. It has no weight for itself. The result is only valid until the
@@ -75,15 +76,18 @@ let pull = new Float64Array(0);
  */
 function pullOf(member: number, contexts: readonly Vector[], field: TransitionField): Float64Array {
   const evidence = field.evidence[member]!;
-  if (pull.length !== evidence.length) pull = new Float64Array(evidence.length);
-  for (let k = 0; k < pull.length; k++) pull[k] = field.beta * evidence[k]!;
+  const { length } = evidence;
+  if (lastPull.length !== length) lastPull = new Float64Array(length);
+  const pull = lastPull;
+  const { beta } = field;
+  for (let k = 0; k < length; k++) pull[k] = beta * evidence[k]!;
   const row = field.weights[member] ?? [];
   for (let j = 0; j < contexts.length; j++) {
     const strength = field.lambda * (row[j] ?? 0);
     // This also protects a member from a non-finite neighbour that it does not listen to: 0 × ∞ is NaN.
     if (strength === 0) continue;
     const other = contexts[j]!;
-    for (let k = 0; k < pull.length; k++) pull[k]! += strength * other[k]!;
+    for (let k = 0; k < length; k++) pull[k]! += strength * other[k]!;
   }
   return pull;
 }
