@@ -7,11 +7,16 @@ import { type Application, ok, refused } from "./application.ts";
 import { openOrAnswer } from "./chat-answers.ts";
 import { note, put } from "./known-requests.ts";
 
+const LEFT_ANSWER_MS = 10 * 60_000;
+
 export function openRequested(app: Application, command: OpenTask): CommandResult {
   const { sender, task: id } = command;
   if (sender === undefined || app.tx.task(id) !== undefined) return openOrAnswer(app, command);
   const tasks = app.tx.request(sender.digest)?.tasks ?? [];
-  const found = sender.repeats === true ? tasks.at(-1) : tasks.find(({ isLeft, insteadOf }) => isLeft === true || insteadOf === id);
+  const found =
+    sender.repeats === true
+      ? tasks.at(-1)
+      : tasks.find(({ task, isLeft, insteadOf }) => (isLeft === true && isFresh(app, task)) || insteadOf === id);
   const earlier = found === undefined ? undefined : app.tx.task(found.task);
   if (found !== undefined && earlier !== undefined) {
     const { isLeft: _left, ...taken } = found;
@@ -23,6 +28,12 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
   if (result.outcome === "ok" && result.task !== undefined)
     for (const digest of [sender.digest, sender.chat]) note(app, digest, { task: result.task });
   return result;
+}
+
+/** Who asks the same again after a cancellation, or long after the answer, wants a new one. */
+function isFresh({ tx, at }: Application, id: string): boolean {
+  const task = tx.task(id);
+  return task !== undefined && task.status !== "cancelled" && at - (task.endedAt ?? at) <= LEFT_ANSWER_MS;
 }
 
 function isNext({ tx }: Application, { conversation }: OpenTask, { follows }: RequestSender): boolean {
