@@ -226,7 +226,7 @@ export class SmallCluster {
       log: pino({ level: "silent" }),
       nowMs: CLOCK.monotonicMs,
       model: unused,
-      sdk: { asModel: unused, mcp: unused },
+      sdk: { asModel: unused, mcp: unused, a2a: unused },
       emit: () => undefined,
       modelCalled: () => undefined,
       version: "0001",

@@ -9,8 +9,10 @@
  * assert.equal(step.facts.book, "a book about bees");
  * ```
  */
+
 import { pathToFileURL } from "node:url";
 import { TriadError } from "@triad/protocol";
+import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamDefinition } from "./define.ts";
 import { labelOf } from "./services/model.ts";
 import { runStepWith, type TrialModels } from "./testing/run-step.ts";
@@ -26,10 +28,7 @@ const MODELS: TrialModels = {
     const { TeamModels } = await import("./adapters/models/team-models.ts");
     return new TeamModels({ teamUrl: pathToFileURL(answersFile).href, env: process.env }).of(agent, other);
   },
-  sdk: {
-    asModel: async (model) => (await import("./adapters/models/as-sdk-model.ts")).asSdkModel(model),
-    mcp: async (server) => (await import("./adapters/mcp/mcp-tools.ts")).mcpLink(server),
-  },
+  sdk: LAZY_SDK,
 };
 
 /** Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the result. */

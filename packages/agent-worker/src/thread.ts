@@ -2,6 +2,7 @@
  * Entry and composition root of a step thread. A thread runs one long piscina task: it loads the team, then runs the steps that arrive on its port until it is
  * told to stop. Whatever a team's code breaks, it breaks here and not in the worker's main thread.
  */
+import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import { sha256 } from "./sha256.ts";
 import "./adapters/threads/resolve-triad.ts";
 import { threadId } from "node:worker_threads";
@@ -37,12 +38,11 @@ import { KeptTranscripts } from "./core/index.ts";
 import type { AgentDefinition, TeamDefinition } from "./define.ts";
 import { digestOf, manifestOf } from "./manifest.ts";
 import { watchTransientValues } from "./services/effects/transient-values.ts";
-import type { Model } from "./services/model.ts";
 import type { EffectCommand, EffectRecorder, TranscriptReader } from "./services/ports.ts";
 import { failureOf } from "./services/results/step-failure.ts";
 import { ConversationMemory } from "./services/steps/conversation-memory.ts";
 import { StepRunner } from "./services/steps/step-runner.ts";
-import type { AnyModel, McpServer } from "./turn.ts";
+import type { AnyModel } from "./turn.ts";
 
 type Channel = FrameChannel<FromThread, ToThread>;
 
@@ -99,10 +99,7 @@ function threadOf(team: TeamDefinition, start: TeamStart, channel: Channel, log:
     log,
     nowMs: PROCESS_CLOCK.monotonicMs,
     model: (agent: AgentDefinition, other?: AnyModel) => models.of(agent, other),
-    sdk: {
-      asModel: async (model: Model) => (await import("./adapters/models/as-sdk-model.ts")).asSdkModel(model),
-      mcp: async (server: McpServer) => (await import("./adapters/mcp/mcp-tools.ts")).mcpLink(server),
-    },
+    sdk: LAZY_SDK,
     turnAtModel: turns.turn,
     version: start.version,
     emit: (fence: number, text: string) => emit(channel, fence, text),

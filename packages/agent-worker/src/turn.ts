@@ -229,8 +229,11 @@ export interface AskOptions {
   readonly otherwise?: unknown;
 }
 
-/** An agent's name, or the skills by which the router chooses one: skill → weight. */
-export type Callee = AgentName | { readonly requires: Readonly<Record<string, number>> };
+/** Where an agent elsewhere speaks A2A: the address of its server, or of its card. */
+type AgentAddress = `http://${string}` | `https://${string}`;
+
+/** An agent's name or address, or the skills by which the router chooses one: skill → weight. */
+export type Callee = AgentName | AgentAddress | { readonly requires: Readonly<Record<string, number>> };
 
 export interface CallOptions {
   /** Anything but a string is written as JSON. */
@@ -241,6 +244,8 @@ export interface CallOptions {
   readonly deadline?: number | string;
   /** Cannot exceed what is left of this task's own budget. */
   readonly budgetUsd?: number;
+  /** For an agent elsewhere, such as `authorization`. They are not recorded. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** Identifies this call within the step. See {@link EffectOptions.id}. */
   readonly id?: string;
 }
@@ -258,7 +263,7 @@ export interface Called<T = string> {
 }
 
 export interface FanOutCall extends CallOptions {
-  readonly to?: AgentName;
+  readonly to?: AgentName | AgentAddress;
   readonly requires?: Readonly<Record<string, number>>;
 }
 

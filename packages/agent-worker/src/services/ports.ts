@@ -40,6 +40,28 @@ export interface SdkPorts {
   asModel(model: Model): Promise<SdkModel>;
   /** @throws TriadError TRIAD_STEP_INVALID */
   mcp(server: McpServer): Promise<McpLink>;
+  a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
+}
+
+/** An agent elsewhere. Each method rejects with TRIAD_CALL_FAILED. */
+export interface RemoteAgent {
+  /** Does not wait for the task's end, if the agent allows that. @param to the task whose question this answers */
+  send(messageId: string, text: string, to?: RemoteTask): Promise<RemoteTask>;
+  get(id: string): Promise<RemoteTask>;
+  /** Does nothing if the task has ended. */
+  cancel(id: string): Promise<void>;
+}
+
+export interface RemoteTask {
+  /** Empty if the agent has answered without a task. */
+  readonly id: string;
+  readonly context: string;
+  /** In the words of A2A 0.3, such as `input-required`. */
+  readonly state: string;
+  /** Differs between two questions. */
+  readonly mark: string;
+  /** Its output, its question, or why it failed. */
+  readonly text: string;
 }
 
 /** Injected time: the real clock in a process, a manual one in tests. */

@@ -53,7 +53,7 @@ export function itemOf(
 }
 
 const unused = (): Promise<never> => Promise.reject(new Error("nobody uses the AI SDK here"));
-export const NO_SDK: SdkPorts = { asModel: unused, mcp: unused };
+export const NO_SDK: SdkPorts = { asModel: unused, mcp: unused, a2a: unused };
 
 /** A transcript with a valid hash chain. Each line is a step of `by`. */
 export function chainOf(

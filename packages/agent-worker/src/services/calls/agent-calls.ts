@@ -1,12 +1,13 @@
 /**
- * `turn.call`, `turn.fanOut` and `turn.sleep`. Each call and each sleep is an effect, so a step that starts again continues with the results it already has.
+ * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with the results it already has.
  */
-import { durationMs, type FactsDelta, type Json, limits, parseStart, TriadError, utf8Length } from "@triad/protocol";
+import { type FactsDelta, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
 import { wholeCharacters } from "../../core/index.ts";
 import type { Called, Callee, CallOptions, FanOutCall, FanOutOptions, FanOutResult, Typed } from "../../turn.ts";
-import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { valueToText } from "../effects/stored-value.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
 import { checkBySchema, isSchema } from "./answer-schema.ts";
+import { invalid, millisecondsOf } from "./arguments.ts";
+import { type CallPorts, RemoteCall } from "./remote-call.ts";
 import { notCalled } from "./tool-question.ts";
 import { readAnswer } from "./typed-answer.ts";
 
@@ -17,21 +18,43 @@ const SAID_LENGTH_MAX = 500;
 type AnyCall = CallOptions & Typed<unknown>;
 
 /** @param caller name of the function that the step called, for error messages */
-export async function callAgent(callee: Callee, options: AnyCall, journal: StepJournal, caller = "turn.call"): Promise<Called<unknown>> {
-  const { id, schema } = options;
+export async function callAgent(callee: Callee, options: AnyCall, ports: CallPorts, caller = "turn.call"): Promise<Called<unknown>> {
+  const { schema } = options;
   if (schema !== undefined && !isSchema(schema)) throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
-  const to = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
   const input = typeof options.input === "string" ? wholeCharacters(options.input) : (JSON.stringify(options.input) ?? "");
   if (input === "") throw invalid(caller, "`input` is missing");
   checkSize(typeof callee === "string" ? `"${callee}"` : "an agent", input, options.facts);
+  const deadlineMs = options.deadline === undefined ? undefined : millisecondsOf(caller, "`deadline`", options.deadline);
+  const address = addressOf(callee, options, caller);
+  const { id, headers = {} } = options;
+  const called =
+    address === undefined
+      ? ((await ports.journal.run(callInTeam(callee, input, options, deadlineMs), notCalled)) as Called)
+      : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
+  return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
+}
+
+/** Undefined for an agent of the team. */
+function addressOf(callee: Callee, { facts, budgetUsd }: CallOptions, caller: string): URL | undefined {
+  if (typeof callee !== "string" || !/^https?:/i.test(callee)) return undefined;
+  const address = URL.parse(callee);
+  if (address === null) throw invalid(caller, "the agent's address is no valid URL");
+  if (address.username + address.password !== "") throw invalid(caller, "the address is recorded, so pass its password in `headers`");
+  if (facts !== undefined || budgetUsd !== undefined) throw invalid(caller, "an agent elsewhere can't get `facts` or `budgetUsd`");
+  return address;
+}
+
+function callInTeam(callee: Callee, input: string, options: CallOptions, deadlineMs: number | undefined): EffectCall {
+  const { id } = options;
+  const to = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
   const order = {
     ...to,
     input,
     facts: (options.facts ?? {}) as FactsDelta,
-    ...(options.deadline === undefined ? {} : { deadlineMs: millisecondsOf(caller, "`deadline`", options.deadline) }),
+    ...(deadlineMs === undefined ? {} : { deadlineMs }),
     ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
   };
-  const call: EffectCall = {
+  return {
     name: "call",
     input: { ...to, input, ...(options.facts === undefined ? {} : { facts: options.facts as Json }) },
     words: input,
@@ -39,8 +62,6 @@ export async function callAgent(callee: Callee, options: AnyCall, journal: StepJ
     order,
     ...(id === undefined ? {} : { id }),
   };
-  const called = (await journal.run(call, notCalled)) as Called;
-  return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
 }
 
 /** The called agent is not asked again: it may have done something that must not happen twice. */
@@ -65,7 +86,7 @@ function checkSize(callee: string, input: string, facts: CallOptions["facts"]): 
 export async function fanOut(
   calls: readonly FanOutCall[],
   options: FanOutOptions & Typed<unknown>,
-  journal: StepJournal,
+  ports: CallPorts,
 ): Promise<FanOutResult<unknown>[]> {
   const { atOnce = AT_ONCE_DEFAULT, onError = "throw", schema } = options;
   if (!Array.isArray(calls)) throw invalid("turn.fanOut", "pass a list of calls");
@@ -80,7 +101,7 @@ export async function fanOut(
       const at = next++;
       const { to, requires = {}, ...rest } = calls[at] as FanOutCall;
       try {
-        results[at] = await callAgent(to ?? { requires }, schema === undefined ? rest : { ...rest, schema }, journal, "turn.fanOut");
+        results[at] = await callAgent(to ?? { requires }, schema === undefined ? rest : { ...rest, schema }, ports, "turn.fanOut");
       } catch (error) {
         hasFailed ||= onError === "throw" || !(error instanceof TriadError) || error.code === "TRIAD_STEP_INVALID";
         if (hasFailed) throw error;
@@ -92,33 +113,3 @@ export async function fanOut(
   await Promise.all(Array.from({ length: Math.min(atOnce, calls.length) }, work));
   return results;
 }
-
-/** A sleep is a question that nobody sees. It ends at its deadline. */
-export async function sleep(time: number | string | Date, journal: StepJournal): Promise<void> {
-  if (time instanceof Date && Number.isNaN(time.getTime())) throw invalid("turn.sleep", "the date is invalid");
-  const until = untilOf(time);
-  // A time in the past ends the sleep at once, also when the step starts again after it.
-  const withinMs =
-    until === undefined ? millisecondsOf("turn.sleep", "the time", time as number | string) : Math.max(1, until.at - Date.now());
-  const words = until === undefined ? `for ${typeof time === "number" ? `${time} ms` : time}` : `until ${until.text}`;
-  const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
-  const input = until === undefined ? { ms: withinMs } : { until: until.text };
-  // "In ten minutes" gives another time whenever the step starts. `lasting: null` makes it match the recorded sleep.
-  await journal.run({ name: limits.SLEEP, input, lasting: null, question: `sleeps ${words}`, answer, onDoubt: "ask" }, notCalled);
-}
-
-/** Undefined if the sleep has a length instead of an end. */
-function untilOf(time: number | string | Date): { readonly at: number; readonly text: string } | undefined {
-  if (time instanceof Date) return { at: time.getTime(), text: time.toISOString() };
-  const start = typeof time === "string" ? parseStart(time) : undefined;
-  return start !== undefined && "at" in start ? { at: start.at, text: String(time) } : undefined;
-}
-
-function millisecondsOf(caller: string, what: string, duration: number | string): number {
-  const ms = durationMs(duration);
-  if (ms !== undefined) return ms;
-  const expected = 'a number of milliseconds or a text such as "30m", "12h" or "2 days"';
-  throw invalid(caller, `${what} must be ${expected}, not ${JSON.stringify(duration)}`);
-}
-
-const invalid = (caller: string, message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `${caller}: ${message}`);

@@ -15,7 +15,8 @@ import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../results
 import { checkResult } from "../results/step-result.ts";
 import { checkChoice } from "./joined-answers.ts";
 import { exactChoice } from "./judge-choice.ts";
-import { StepTurn, type TurnSurroundings } from "./turn.ts";
+import { StepTurn } from "./turn.ts";
+import type { TurnSurroundings } from "./turn-surroundings.ts";
 
 /** Resolution of the time limits. */
 const TICK_MS = 25;

@@ -22,7 +22,6 @@ import type { AgentDefinition } from "../../define.ts";
 import { sha256 } from "../../sha256.ts";
 import type {
   Answer,
-  AnyEmbeddingModel,
   AnyModel,
   AskOptions,
   Callee,
@@ -42,44 +41,25 @@ import type {
   Turn,
   Typed,
 } from "../../turn.ts";
-import { callAgent, fanOut, sleep } from "../calls/agent-calls.ts";
+import { callAgent, fanOut } from "../calls/agent-calls.ts";
 import { isSchema } from "../calls/answer-schema.ts";
 import { askPerson } from "../calls/ask-person.ts";
+import type { CallPorts } from "../calls/remote-call.ts";
+import { sleep } from "../calls/sleep.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
 import type { JournalPorts, StepJournal } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import { Level0Journal } from "../effects/level-0-journal.ts";
 import { drawnSoFar } from "../effects/randomness.ts";
 import type { StepBegin } from "../effects/transient-values.ts";
-import type { Model } from "../model.ts";
 import { needsLevel1 } from "../older-levels.ts";
-import type { EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import { finishResult, handoffResult } from "../results/step-result.ts";
-import type { ConversationMemory } from "./conversation-memory.ts";
 import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
 import { misspeltOptions } from "./misspelt-options.ts";
 import { TurnModels } from "./turn-models.ts";
+import type { TurnSurroundings } from "./turn-surroundings.ts";
 import { TurnView } from "./turn-view.ts";
-
-/** What a turn needs from its thread. */
-export interface TurnSurroundings {
-  readonly memory: ConversationMemory;
-  readonly effects: EffectRecorder;
-  readonly log: Logger;
-  nowMs(): number;
-  /** @param other a model to use instead of the agent's own */
-  model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
-  readonly sdk: SdkPorts;
-  emit(fence: number, text: string): void;
-  modelCalled(call: ModelCall): void;
-  /** Absent without a cluster. */
-  readonly turnAtModel?: TurnAtModel;
-  /** Pauses before a model is asked again. Default: a timer. */
-  readonly sleep?: Sleep;
-  /** Version of the team's code. */
-  readonly version?: string;
-}
 
 export class StepTurn implements Turn {
   readonly task: string;
@@ -347,16 +327,26 @@ export class StepTurn implements Turn {
 
   async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
     // The type follows from the schema, which has been checked.
-    return (await callAgent(callee, options, this.callEffects("call"))) as never;
+    return (await callAgent(callee, options, this.callPorts("call"))) as never;
   }
 
   async fanOut(calls: readonly FanOutCall[], options: FanOutOptions & Typed<unknown> = {}): Promise<never> {
     // The type follows from the options.
-    return (await fanOut(calls, options, this.callEffects("fanOut"))) as never;
+    return (await fanOut(calls, options, this.callPorts("fanOut"))) as never;
   }
 
   async sleep(time: number | string | Date): Promise<void> {
     await sleep(time, this.callEffects("sleep"));
+  }
+
+  private callPorts(what: string): CallPorts {
+    return {
+      journal: this.callEffects(what),
+      level: this.dispatch.level ?? 0,
+      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),
+      signal: () => this.signal,
+      pauseClock: () => this.models.clock.pause(),
+    };
   }
 
   /** For functions that need feature level 1. */
