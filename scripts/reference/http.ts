@@ -38,7 +38,6 @@ interface OpenApi {
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
 }
 
-const NOT_BUILT = "not built yet";
 const FIRST_ERROR = 400;
 
 export async function openApiOf(): Promise<OpenApi> {
@@ -59,9 +58,7 @@ export async function openApiOf(): Promise<OpenApi> {
 export async function httpReference(): Promise<{ readonly routes: string; readonly answers: string }> {
   const { paths, components } = await openApiOf();
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods)
-      .filter(([, { tags }]) => !tags.includes(NOT_BUILT))
-      .map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation] as const),
+    Object.entries(methods).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation] as const),
   );
   const common = codesOfAll(operations.filter(([name]) => name.includes(" /v1/")).map(([, operation]) => operation));
   const head = `Any of these routes may answer ${common.map(([status, one]) => `${status} ${code(one)}`).join(", ")}.`;

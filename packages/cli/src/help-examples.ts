@@ -15,6 +15,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   status: ["triad status", "triad status --url http://10.0.0.5:7070 --json", "triad status --nats nats://10.0.0.5:4222"],
   deploy: ["triad deploy team.ts", "triad deploy team.ts --share 10%", "triad deploy --share 100%", "triad deploy --back"],
   restart: ["triad restart", "triad restart c2 w1", "triad restart --data-dir /var/lib/triad --json"],
+  mcp: ["triad mcp --url http://127.0.0.1:7070", "triad mcp --data-dir /var/lib/triad"],
   level: ["triad level", "triad level raise"],
   "level show": ["triad level show --json"],
   "level raise": ["triad level raise", "triad level raise --url http://10.0.0.5:7070"],

@@ -294,6 +294,12 @@ function addLookCommands(program: Command, done: Done): void {
 
 function addProcessCommands(program: Command, done: Done): void {
   program
+    .command("mcp")
+    .description("offer a running team as tools to an MCP client, over stdin and stdout")
+    .option("--url <url>", "address of a coordinator, such as http://127.0.0.1:7070")
+    .option("--data-dir <dir>", "data directory of a cluster that `triad up` started (default: .triad)")
+    .action(async (options) => done(await (await import("./commands/mcp.ts")).runMcp(options)));
+  program
     .command("worker")
     .description("run one worker in the foreground; it joins a cluster")
     .option("--nats <url>", "address of the cluster's nats-server (or TRIAD_NATS_URL)")

@@ -20,6 +20,8 @@ export interface ChatHandlerOptions {
 }
 
 const PATH = "/api/chat";
+/** The key is lent for these alone. */
+const ROUTES = /^(?:\/[^/]+\/(?:stream|stop))?\/?$/;
 /** What the door reads, and what the page reads of its answer. */
 const SENT = ["accept", "content-type", "last-event-id", "idempotency-key"];
 const ANSWERED = ["content-type", "cache-control", "retry-after", "x-vercel-ai-ui-message-stream"];
@@ -31,7 +33,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
   const own = path.replace(/\/+$/, "");
   return async (request) => {
     const { pathname, search } = new URL(request.url);
-    if (pathname !== own && !pathname.startsWith(`${own}/`))
+    if (!pathname.startsWith(own) || !ROUTES.test(pathname.slice(own.length)))
       return new Response(`This handler serves ${own}, not ${pathname}.`, { status: 404 });
     const headers = headersOf(request, SENT); // Follows H2.
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);

@@ -86,10 +86,13 @@ export async function* taskEvents(
   }
 }
 
-async function* eventsOf(response: Response, idleMs: number): AsyncGenerator<ServerSentEvent | "idle" | "alive", void, undefined> {
+export async function* eventsOf(
+  response: Response,
+  idleMs: number,
+  parser: SseParser = new SseParser(),
+): AsyncGenerator<ServerSentEvent | "idle" | "alive", void, undefined> {
   if (response.body === null) return;
   const reader = response.body.pipeThrough(new TextDecoderStream() as ReadableWritablePair<string, Uint8Array<ArrayBuffer>>).getReader();
-  const parser = new SseParser();
   try {
     for (;;) {
       const chunk = await within(reader.read(), idleMs);

@@ -13,8 +13,8 @@ export interface ServerSentEvent {
 }
 
 export class SseOverflowError extends Error {
-  constructor() {
-    super(`an event of the stream is longer than ${SSE_EVENT_CHARACTERS_MAX} characters`);
+  constructor(lengthMax: number = SSE_EVENT_CHARACTERS_MAX) {
+    super(`an event of the stream is longer than ${lengthMax} characters`);
     this.name = "SseOverflowError";
   }
 }
@@ -26,12 +26,21 @@ export class SseParser {
   #data: string[] = [];
   /** Characters in `#data`, so that the limit also applies to many short lines. */
   #dataLength = 0;
+  #endsWithCr = false;
+  readonly #lengthMax: number;
+
+  constructor(lengthMax: number = SSE_EVENT_CHARACTERS_MAX) {
+    this.#lengthMax = lengthMax;
+  }
 
   /** Returns the events that this chunk completes, in order. */
   feed(chunk: string): ServerSentEvent[] {
     const events: ServerSentEvent[] = [];
     this.#rest += chunk;
-    for (;;) {
+    // A long line is searched once, not with each of its chunks.
+    const mayEndLine = this.#endsWithCr || /[\r\n]/.test(chunk);
+    if (chunk !== "") this.#endsWithCr = chunk.endsWith("\r");
+    while (mayEndLine) {
       const end = /\r\n|\n|\r/.exec(this.#rest);
       // A CR at the end may be the first half of a CRLF.
       if (end === null || (end[0] === "\r" && end.index === this.#rest.length - 1)) break;
@@ -40,7 +49,7 @@ export class SseParser {
       const event = this.#line(line);
       if (event !== undefined) events.push(event);
     }
-    if (this.#rest.length + this.#dataLength > SSE_EVENT_CHARACTERS_MAX) throw new SseOverflowError();
+    if (this.#rest.length + this.#dataLength > this.#lengthMax) throw new SseOverflowError(this.#lengthMax);
     return events;
   }
 

@@ -1,7 +1,9 @@
+import type { Part } from "@triad/protocol/words";
 import { TaskFailedError } from "./errors.ts";
 import { type EventStreamOptions, taskEvents } from "./event-stream.ts";
 import { pathPart } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
+import { taskParts } from "./task-parts.ts";
 import type { TaskEvent, TaskView } from "./types.ts";
 
 /** How long the coordinator holds one request. Below the usual time limits of proxies. */
@@ -34,6 +36,11 @@ export class Task {
   /** All committed events from the first one, and live events as they happen, until the task ends. If a coordinator fails, the next one continues. */
   events(options: EventStreamOptions = {}): AsyncGenerator<TaskEvent, void, undefined> {
     return taskEvents(this.#requests, this.#path(), options);
+  }
+
+  /** All that the task shows, from its beginning to its end: steps, text, tool calls, questions and answers. If a coordinator fails, the next one continues. */
+  parts(options: Omit<EventStreamOptions, "lastEventId"> = {}): AsyncGenerator<Part, void, undefined> {
+    return taskParts(this.#requests, this.#path(), options);
   }
 
   /** Waits until the task has ended, with whatever status. */

@@ -107,6 +107,7 @@ export { type LongNumber, longNumberIn, longNumberProblem } from "./long-numbers
 export type { CatchUpView, ClusterMember, ClusterMembersView, ClusterMemberView } from "./members.ts";
 export { maxPayloadError, type NatsAddress, parseNatsAddress, takesFrames, tlsProblem, withoutTls } from "./nats-address.ts";
 export { NATS_ROLES, type NatsRole, natsPermissions } from "./nats-roles.ts";
+export type * from "./parts.ts";
 export { parseStart, START_EXAMPLES, START_FORMS, type Start } from "./start-at.ts";
 export { untilStopped, withoutEchoes } from "./stop-signal.ts";
 export type { Fact, Facts, FailureCause, NextMove, Pick } from "./task.ts";

@@ -1,8 +1,14 @@
 /** What the doors use of their coordinator. */
 import type { Reads } from "../api/reads/reads.ts";
-import type { ChatPorts } from "./chats/chats.ts";
+import type { Commands } from "../api/requests/commands.ts";
+import type { Sha256 } from "../ports.ts";
 import type { PartPorts } from "./parts/task-parts.ts";
 
-export interface DoorPorts extends PartPorts, Omit<ChatPorts, "state" | "reads"> {
-  readonly reads: Pick<Reads, "current" | "agents">;
+export interface DoorPorts extends PartPorts {
+  readonly level: () => number;
+  readonly reads: Pick<Reads, "current" | "found">;
+  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;
+  readonly sha256: Sha256;
+  /** Whether every request must show the token or a key. */
+  readonly needsKey: boolean;
 }

@@ -81,8 +81,8 @@ export function createApi(
   const onApplied = running.replica.onApplied.bind(running.replica);
   const level = (): number => running.replica.level;
   const readBody = (body: StoredBody): Promise<string> => bodies.text(body);
-  const openDoor = createDoors({ ...shared, state: store.history, reads, commands, onApplied, level, readBody });
   const guard = createGuard({ token: options.token, signIn, state: store, clock }, running.replica);
+  const openDoor = createDoors({ ...shared, state: store.history, reads, commands, onApplied, level, readBody, needsKey: guard.needsKey });
   return { reads, commands, access, signIn, openDoor, guard };
 }
 

@@ -1,8 +1,9 @@
 /** What a reader of a step's text sees, however late the live text comes, and however often the step begins. */
+
+import type { Part } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LiveText } from "../../src/doors/parts/live-text.ts";
-import type { Part } from "../../src/doors/parts/part.ts";
 import { type Scene, ShownStep, withLive, withOutput } from "../../src/doors/parts/shown-text.ts";
 
 const call = { type: "call", step: 1, id: "c", tool: "t", input: null } as const;

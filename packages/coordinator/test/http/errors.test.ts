@@ -209,7 +209,7 @@ describe("a wrong path or method", () => {
   });
 });
 
-describe("a route that is not implemented yet", () => {
+describe("a route whose code the server was not given", () => {
   test.each([
     ["POST", "/v1/chat/completions", { model: "triad", messages: [] }],
     ["GET", "/v1/models", undefined],

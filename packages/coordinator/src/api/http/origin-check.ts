@@ -5,6 +5,7 @@
  * O1: A request that changes something is refused if it names another page as its origin, even with a valid token.
  * O2: Without a token, the Host header must be a name of this machine. This stops DNS rebinding, where a page points its own domain at 127.0.0.1:
  * Origin and Host are then equal, and only the name reveals it.
+ * O3: MCP demands this of pages even with a token, because proxies of its clients add the token to whatever they get.
  *
  * Origins that the operator names, for example for a proxy, are treated like the coordinator's own.
  */
@@ -20,6 +21,7 @@ export interface Caller {
   readonly method: string;
   readonly host: string | undefined;
   readonly origin: string | undefined;
+  readonly isMcp?: boolean;
 }
 
 export interface OriginRules {
@@ -42,9 +44,10 @@ export function originCheck({ secured, trusted }: OriginRules): (caller: Caller)
     known = { list, origins: new Set(urls.map(({ origin }) => origin)), hosts: new Set(urls.map(({ host }) => host)) };
     return known;
   };
-  return ({ method, host, origin }) => {
+  return ({ method, host, origin, isMcp = false }) => {
     const { origins, hosts } = now();
-    if (!secured && host !== undefined && !isLocal(host) && !hosts.has(host.toLowerCase())) {
+    const checksHost = !secured || (isMcp && origin !== undefined && !origins.has(origin)); // Follows O3.
+    if (checksHost && host !== undefined && !isLocal(host) && !hosts.has(host.toLowerCase())) {
       throw new TriadError("TRIAD_ORIGIN_REFUSED", `The Host header names ${quoted(host)}, which is not this machine. ${ADVICE}`); // Follows O2.
     }
     if (SAFE.has(method) || origin === undefined || origins.has(origin) || isOwn(origin, host)) return; // Follows O1.

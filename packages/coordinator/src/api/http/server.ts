@@ -53,7 +53,6 @@ import { registerScheduleRoutes } from "./routes/schedule-routes.ts";
 import { registerSignInRoute } from "./routes/sign-in-route.ts";
 import { registerTaskEventRoutes } from "./routes/task-event-routes.ts";
 import { registerTaskRoutes } from "./routes/task-routes.ts";
-import { registerUnbuiltRoutes } from "./routes/unbuilt-routes.ts";
 import { registerVersionRoutes } from "./routes/version-routes.ts";
 import { schemaController, serializerCompiler, validatorCompiler } from "./validation.ts";
 
@@ -132,7 +131,6 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     registerBackupRoutes(scope, options.backup, held);
     registerPageRoutes(scope, page, options.signIn);
     registerDoorRoutes(scope, options.openDoor, held, streaming);
-    registerUnbuiltRoutes(scope);
   });
   return server;
 }
@@ -168,7 +166,7 @@ function addRequestHooks(server: FastifyInstance, held: HeldRequests, guard: Gua
     if (request.headers.host === undefined && request.raw.httpVersion === "1.1")
       throw new TriadError("TRIAD_BAD_REQUEST", "The Host header is missing.");
     const { host, origin } = request.headers;
-    checkOrigin({ method: request.method, host, origin });
+    checkOrigin({ method: request.method, host, origin, isMcp: request.routeOptions.url === "/mcp" });
     await checkAccess(request, guard);
     held.checked(reply.raw, () => checkAccess(request, guard));
     // Checked here and not in the handler, because otherwise the body would be validated first.

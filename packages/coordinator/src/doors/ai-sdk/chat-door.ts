@@ -6,14 +6,16 @@ import { encodeCanonical, TriadError } from "@triad/protocol";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Caller } from "../../api/access/guard.ts";
 import { answerOf, toldOf } from "../../api/http/error-answers.ts";
-import { pumpEvents } from "../../api/http/event-stream.ts";
 import type { Door, DoorCall } from "../../api/http/routes/door-routes.ts";
-import { Chats, type ChatTask, checkAnswerer } from "../chats/chats.ts";
+import { Chats, type ChatTask } from "../chats/chats.ts";
+import { Desk } from "../desk/desk.ts";
+import { dataLine, sendEvents } from "../desk/send-events.ts";
 import type { DoorPorts } from "../door-ports.ts";
-import type { QuestionPart } from "../parts/part.ts";
+import { openQuestions } from "../parts/questions.ts";
 import { partsOf } from "../parts/task-parts.ts";
 import { UiChunks } from "./ui-chunks.ts";
-import { type GivenAnswer, readRequest, type UiRequest } from "./ui-messages.ts";
+import { readRequest, type UiRequest } from "./ui-messages.ts";
+import { withoutRepetition } from "./without-repetition.ts";
 
 export function aiSdkDoor(ports: DoorPorts): Door {
   const door = new ChatDoor(ports);
@@ -54,7 +56,7 @@ class ChatDoor {
     const asked = readRequest(request.body);
     await this.ports.reads.current();
     const task = asked.answers.length > 0 ? await this.answer(caller, asked) : await this.take(caller, asked, request.body);
-    return this.stream(call, task);
+    return this.stream(call, task, asked.answers.length > 0 ? asked.said.at(-1)?.text : undefined);
   }
 
   async resume(call: DoorCall): Promise<unknown> {
@@ -88,6 +90,7 @@ class ChatDoor {
       ...(agent === undefined ? {} : { agent }),
       ...(user === undefined ? {} : { user }),
     });
+    if (task.complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", task.complaint);
     await this.ports.commands.write({ type: "NoteRequest", digest: this.digest(caller, chat), task: task.task, isLeft: false });
     return task;
   }
@@ -96,66 +99,38 @@ class ChatDoor {
     const task = this.latest(caller, chat);
     if (task === undefined)
       throw new TriadError("TRIAD_TASK_NOT_FOUND", "The question of this chat is not known. It may have been removed.");
-    const open = await this.questions(task);
+    const open = openQuestions(this.ports.state, this.ports.reads.found(task));
+    const desk = new Desk(this.ports, caller);
     let answered = answers.at(-1)?.question ?? "";
     for (const one of answers) {
-      const question = open.get(one.question);
+      const question = open.find(({ id }) => id === one.question);
       // An earlier request, or somebody else, has answered it.
       if (question === undefined) continue;
-      await this.resolve(caller, question, one, user);
+      const complaint = await desk.answer(question, one.value, desk.digest(question.id), user);
+      if (complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", complaint);
       answered = one.question;
     }
     return { task, answered, left: nothingLeft };
   }
 
-  private async resolve(caller: Caller, question: QuestionPart, { value }: GivenAnswer, by: string | undefined): Promise<void> {
-    const { task, n, asked, member, questionId, id } = question;
-    const effect = this.ports.state.effect(task, asked, member, n);
-    if (effect !== undefined) checkAnswerer(caller, effect);
-    const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by }) };
-    const word =
-      typeof value === "string" ? ({ kind: "said", text: value } as const) : ({ kind: "done", value: JSON.stringify(value) } as const);
-    await this.ports.commands.resolveEffect(task, place, word, `chat ${id}`, caller.who);
-  }
-
-  /** What the task asks now. */
-  private async questions(task: string): Promise<ReadonlyMap<string, QuestionPart>> {
-    const open = new Map<string, QuestionPart>();
-    for await (const part of partsOf(task, this.ports, new AbortController().signal)) {
-      if (part.type === "question") open.set(part.id, part);
-      else if (part.type === "answer") open.delete(part.id);
-      else if (part.type === "waits" || part.type === "end") break;
-    }
-    return open;
-  }
-
-  private async stream({ request, reply, held, streaming }: DoorCall, task: ChatTask): Promise<unknown> {
-    const { signal, release } = held.hold(reply.raw);
-    reply.hijack();
-    try {
-      const headers = { "x-vercel-ai-ui-message-stream": "v1" };
-      const outcome = await pumpEvents(reply.raw, this.lines(task, signal), signal, { ...streaming, headers });
-      if (outcome.kind === "failed") request.log.error({ err: outcome.error }, "a chat's stream failed");
-      if (outcome.kind !== "ended") await task.left();
-    } finally {
-      release();
-    }
-    return reply;
+  /** @param seen the text of the message that the stream continues */
+  private async stream(call: DoorCall, task: ChatTask, seen = ""): Promise<void> {
+    if (!(await sendEvents(call, this.lines(task, seen, call.signal), { "x-vercel-ai-ui-message-stream": "v1" }))) await task.left();
   }
 
   /** @yields server-sent events. If the request answered a question, only what came after it */
-  private async *lines({ task, answered }: ChatTask, signal: AbortSignal): AsyncGenerator<string> {
+  private async *lines({ task, answered }: ChatTask, seen: string, signal: AbortSignal): AsyncGenerator<string> {
     const chunks = new UiChunks();
-    const line = (chunk: unknown): string => `data: ${JSON.stringify(chunk)}\n\n`;
     let isOurs = answered === undefined;
-    if (isOurs) for (const chunk of chunks.begin(`answer-${task}`)) yield line(chunk);
-    for await (const part of partsOf(task, this.ports, signal)) {
-      for (const chunk of chunks.next(part)) if (isOurs) yield line(chunk);
+    if (isOurs) for (const chunk of chunks.begin(`answer-${task}`)) yield dataLine(chunk);
+    const parts = partsOf(task, this.ports, signal);
+    for await (const part of answered === undefined ? parts : withoutRepetition(parts, answered, seen)) {
+      for (const chunk of chunks.next(part)) if (isOurs) yield dataLine(chunk);
       if (!isOurs && part.type === "answer" && part.id === answered) {
         isOurs = true;
-        for (const chunk of chunks.begin(`answer-${task}`)) yield line(chunk);
+        for (const chunk of chunks.begin(`answer-${task}`)) yield dataLine(chunk);
       }
-      if (isOurs && (part.type === "waits" || part.type === "end")) break;
+      if (part.type === "waits") break;
     }
     yield "data: [DONE]\n\n";
   }

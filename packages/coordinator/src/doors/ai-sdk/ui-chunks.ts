@@ -6,8 +6,9 @@
  * U2: A page sends an answer by itself once all tools of the last step have a result that were not called by the server. So tools of agents are marked, and a
  * question is alone in its step once it is answered.
  */
+
+import type { Part, QuestionPart } from "@triad/protocol";
 import type { UIMessageChunk } from "ai";
-import type { Part, QuestionPart } from "../parts/part.ts";
 
 /** The name of the tool that stands for a question. */
 const ASK = "ask";

@@ -1,5 +1,5 @@
 /** Reads the messages that `useChat` of the AI SDK sends. */
-import { type Json, TriadError } from "@triad/protocol";
+import { type Json, limits, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { Said } from "../chats/chats.ts";
 
@@ -18,7 +18,7 @@ const request = z.looseObject({
   trigger: z.string().optional(),
   /** The agent that answers: `triad/AGENT`, as in /v1/models, or its name. */
   model: z.string().optional(),
-  user: z.string().optional(),
+  user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional(),
 });
 
 export interface GivenAnswer {
@@ -52,6 +52,8 @@ export function readRequest(body: unknown): UiRequest {
   const said = messages.map(({ role, parts }) => ({ by: role, text: parts.map(({ text = "" }) => text).join("") }));
   if (answers.length === 0 && (last?.role !== "user" || said.at(-1)?.text.trim() === ""))
     throw new TriadError("TRIAD_BAD_REQUEST", "The last message must be the user's, with a text, or have an answer to a question.");
+  if (last?.parts.some(({ type }) => type === "file") === true)
+    throw new TriadError("TRIAD_BAD_REQUEST", "A message can have texts, but no files.");
   const agent = model?.replace(/^triad(?:\/|$)/, "") ?? "";
   return {
     ...{ chat: id, said, message: last?.id ?? "", again: trigger === "regenerate-message", answers },
@@ -63,5 +65,5 @@ export function readRequest(body: unknown): UiRequest {
 function answerIn({ state, toolCallId = "", output, providerExecuted, approval }: z.output<typeof part>): readonly GivenAnswer[] {
   if (state === "approval-responded" && approval !== undefined)
     return [{ question: approval.id, value: approval.approved === true ? "yes" : "no" }];
-  return state === "output-available" && providerExecuted !== true ? [{ question: toolCallId, value: output as Json }] : [];
+  return state === "output-available" && providerExecuted !== true ? [{ question: toolCallId, value: (output ?? null) as Json }] : [];
 }

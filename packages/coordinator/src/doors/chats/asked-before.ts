@@ -1,15 +1,11 @@
 /** Compares what a chat shows as an agent's last message with what a task has asked and answered. */
 import { bodyHead } from "@triad/protocol";
-import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
-import { type Asker, questionPartId } from "../parts/recorded-step.ts";
+import { type Question, questionOf } from "../parts/questions.ts";
 
-export interface AskedBefore {
-  readonly asker: Asker;
-  readonly effect: EffectRecord;
+export interface AskedBefore extends Question {
   readonly isOpen: boolean;
-  /** Id of the question's part. */
-  readonly id: string;
 }
 
 /** How much of a long output is compared. */
@@ -38,7 +34,7 @@ export function questionIn(state: StateReader, { id, events }: TaskRecord, messa
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
     if (effect === undefined || shown?.includes(squeezed(effect.question ?? effect.name)) === false) continue;
-    const found = { asker, effect, isOpen: effect.state === "asked", id: questionPartId(asker, effect) };
+    const found = { ...questionOf(asker, effect), isOpen: effect.state === "asked" };
     if (found.isOpen) return found;
     over ??= found;
   }

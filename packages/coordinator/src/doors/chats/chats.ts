@@ -6,14 +6,12 @@
  * - C2: A repeated request gets the same task, at every coordinator (rules/state/requests.ts).
  */
 import { encodeCanonical, limits, type Observation, TriadError, utf8Length } from "@triad/protocol";
-import { allows, type Caller } from "../../api/access/guard.ts";
-import type { Reads } from "../../api/reads/reads.ts";
+import type { Caller } from "../../api/access/guard.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
-import type { Commands } from "../../api/requests/commands.ts";
-import type { Sha256 } from "../../ports.ts";
 import { needsLevel } from "../../rules/released/older-levels.ts";
-import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import { Desk } from "../desk/desk.ts";
+import type { DoorPorts } from "../door-ports.ts";
 import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
 
 /** `by` is `user`, `assistant`, `system` or another name. */
@@ -45,17 +43,9 @@ export interface ChatTask {
   /** The question that the request has answered. Only what comes after its answer belongs to this request. */
   readonly answered?: string;
   /** The answer does not fit the question. It is asked again, with this complaint. */
-  readonly complaint?: string;
+  readonly complaint?: string | undefined;
   /** Call this if the connection breaks before the answer is complete. */
   readonly left: () => Promise<void>;
-}
-
-export interface ChatPorts {
-  readonly state: StateReader;
-  readonly level: () => number;
-  readonly reads: Pick<Reads, "current">;
-  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;
-  readonly sha256: Sha256;
 }
 
 interface Earlier {
@@ -64,9 +54,9 @@ interface Earlier {
 }
 
 export class Chats {
-  private readonly ports: ChatPorts;
+  private readonly ports: DoorPorts;
 
-  constructor(ports: ChatPorts) {
+  constructor(ports: DoorPorts) {
     this.ports = ports;
   }
 
@@ -83,12 +73,7 @@ export class Chats {
     if (earlier?.question !== undefined) return this.answer(request, earlier.question, earlier.task, { chat, input });
     const sender = { digest, chat, ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}) };
     const task = await this.open(request, earlier?.task, lastAnswer, sender);
-    // The leader has the task. Now this coordinator has it, too.
-    await this.ports.reads.current();
-    return {
-      task,
-      left: async () => void (await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true })),
-    };
+    return { task, left: () => new Desk(this.ports, request.caller).left(digest, task) };
   }
 
   private digest({ caller: { who, space }, agent = "", user = "", scope = "" }: ChatRequest, content: unknown): string {
@@ -126,25 +111,16 @@ export class Chats {
 
   private async answer(
     { caller, user }: ChatRequest,
-    { asker, effect, isOpen, id }: AskedBefore,
+    question: AskedBefore,
     task: TaskRecord,
     { chat, input }: { readonly chat: string; readonly input: string },
   ): Promise<ChatTask> {
     const { commands } = this.ports;
     // Repeating an answer changes nothing, so nothing must be remembered about the connection.
-    const found = { task: task.id, answered: id, left: async () => undefined };
+    const found = { task: task.id, answered: question.id, left: async () => undefined };
     await commands.write({ type: "NoteRequest", digest: chat, task: task.id, isLeft: false });
-    if (!isOpen) return found;
-    checkAnswerer(caller, effect);
-    const place = { n: effect.n, step: asker.step, member: asker.member, ...(user === undefined ? {} : { by: user }) };
-    try {
-      await commands.resolveEffect(asker.task, place, { kind: "said", text: input }, `chat ${chat}`, caller.who);
-    } catch (error) {
-      if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return { ...found, complaint: error.message };
-      // Somebody else has answered. The chat shows what came of it.
-      if (!(error instanceof TriadError && error.code === "TRIAD_EFFECT_NOT_WAITING")) throw error;
-    }
-    return found;
+    if (!question.isOpen) return found;
+    return { ...found, complaint: await new Desk(this.ports, caller).answer(question, input, `chat ${chat}`, user) };
   }
 
   private async open(
@@ -153,7 +129,6 @@ export class Chats {
     lastAnswer: number,
     sender: { readonly digest: string; readonly chat: string; readonly repeats?: true },
   ): Promise<string> {
-    const { commands } = this.ports;
     const { said, agent, user, caller } = request;
     const order = {
       input: said.at(-1)?.text ?? "",
@@ -163,7 +138,7 @@ export class Chats {
     const submit = async (own: Partial<SubmitRequest>, history: readonly Said[], follows?: string): Promise<string> => {
       const observations = observed(history, utf8Length(order.input));
       const from = { ...sender, ...(follows === undefined ? {} : { follows }) };
-      return (await commands.submit({ ...order, ...own, observations }, { space: caller.space, sender: from })).task;
+      return new Desk(this.ports, caller).open({ ...order, ...own, observations }, from);
     };
     if (earlier !== undefined && this.isNewest(earlier)) {
       try {
@@ -192,13 +167,6 @@ export class Chats {
   }
 }
 
-/** Who may only submit can answer what an agent asks in the chat, and nothing else, such as an approval. */
-export function checkAnswerer(caller: Caller, { answer }: EffectRecord): void {
-  if (allows(caller, "answer") || answer?.inChat === true) return;
-  const message = `Answering this question needs the right "answer", which ${caller.who} lacks.`;
-  throw new TriadError("TRIAD_FORBIDDEN", message, { right: "answer" });
-}
-
 /** What identifies a chat. Clients change system messages, for example to tell the time. */
 const spoken = (said: readonly Said[]): readonly (readonly string[])[] =>
   said.flatMap(({ by, text }) => (by === "system" ? [] : [[by, text.trim()]]));
@@ -208,7 +176,7 @@ const spoken = (said: readonly Said[]): readonly (readonly string[])[] =>
  */
 function observed(history: readonly Said[], inputBytes: number): readonly Observation[] {
   const kept: Said[] = [];
-  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes;
+  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length;
   for (const one of history.toReversed()) {
     left -= utf8Length(one.text) + one.by.length + 3;
     if (left < 0) break;

@@ -2,9 +2,9 @@
  * POST /v1/chat/completions. The answer is text alone. Tool calls of agents are not shown, because clients would execute them. A question to a person is the
  * text of an answer, and the next message of the chat answers it.
  */
-import type { Usage } from "@triad/protocol";
-import type { Part } from "../parts/part.ts";
-import { type AnswerEnd, type AnswerParts, Appended, questionText } from "./shown-answer.ts";
+import type { Part, Usage } from "@triad/protocol";
+import { questionText } from "../parts/questions.ts";
+import { type AnswerEnd, type AnswerParts, Appended } from "./shown-answer.ts";
 
 export interface About {
   readonly id: string;
@@ -19,7 +19,7 @@ const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
   total_tokens: tokensIn + tokensOut,
 });
 const reasonOf = (end: AnswerEnd): string => (end.type === "end" && end.cutShort === true ? "length" : "stop");
-const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits" ? end.questions.map(questionText) : []);
+const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits" ? end.questions.map((one) => questionText(one)) : []);
 
 /** The whole answer. Undefined if the client has gone. */
 export async function completion(parts: AnswerParts, { id, model, created }: About): Promise<object | undefined> {

@@ -1,10 +1,12 @@
 /** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
+
+import type { Part } from "@triad/protocol";
 import { isId, TriadError } from "@triad/protocol";
-import { pumpEvents, type StreamEvent } from "../../api/http/event-stream.ts";
+import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { Door, DoorCall } from "../../api/http/routes/door-routes.ts";
 import { type ChatRequest, Chats, type ChatTask, type Said } from "../chats/chats.ts";
+import { dataLine, sendEvents } from "../desk/send-events.ts";
 import type { DoorPorts } from "../door-ports.ts";
-import type { Part } from "../parts/part.ts";
 import { partsOf } from "../parts/task-parts.ts";
 import { type About, completion, completionChunks } from "./chat-completions.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
@@ -80,39 +82,23 @@ class OpenAiDoor {
 
   /** Answers with what `write` returns: events, or one object. */
   private async answer(
-    { request, reply, held, streaming }: DoorCall,
-    { said, agent, user, stream }: Asked,
+    call: DoorCall,
+    { said, agent, user }: Asked,
     more: Pick<ChatRequest, "after">,
     write: (parts: AnswerParts, task: ChatTask) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
   ): Promise<unknown> {
+    const { request, signal } = call;
     const { "idempotency-key": key, "x-stainless-retry-count": retries } = request.headers;
-    const { signal, release } = held.hold(reply.raw);
-    try {
-      const task = await this.chats.take({
-        ...{ caller: request.caller, body: [request.url, request.body], said, repeats: Number(retries ?? 0) > 0, ...more },
-        ...(agent === undefined ? {} : { agent }),
-        ...(user === undefined ? {} : { user }),
-        ...(typeof key === "string" ? { idempotencyKey: key } : {}),
-      });
-      const answer = write(answerParts(this.partsOf(task, signal), task.answered), task);
-      if (!stream) return await this.whole(answer as Promise<object | undefined>, task, reply);
-      reply.hijack();
-      const outcome = await pumpEvents(reply.raw, answer as AsyncIterable<StreamEvent | string>, signal, streaming);
-      if (outcome.kind === "failed") request.log.error({ err: outcome.error, task: task.task }, "the answer's stream failed");
-      if (outcome.kind !== "ended") await task.left();
-      return reply;
-    } finally {
-      release();
-    }
-  }
-
-  private async whole(answer: Promise<object | undefined>, task: ChatTask, reply: DoorCall["reply"]): Promise<unknown> {
-    const body = await answer;
-    if (body !== undefined) return body;
-    await task.left();
-    // Whoever is still connected can repeat the request, and gets the same task.
-    if (!reply.raw.destroyed) throw new TriadError("TRIAD_NOT_READY", "This coordinator is stopping. Repeat the request at another one.");
-    return reply.hijack();
+    const task = await this.chats.take({
+      ...{ caller: request.caller, body: [request.url, request.body], said, repeats: Number(retries ?? 0) > 0, ...more },
+      ...(agent === undefined ? {} : { agent }),
+      ...(user === undefined ? {} : { user }),
+      ...(typeof key === "string" ? { idempotencyKey: key } : {}),
+    });
+    const answer = write(answerParts(this.partsOf(task, signal), task.answered), task);
+    const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
+    if (!sent) await task.left();
+    return sent;
   }
 
   /** An answer that does not fit is answered with the complaint, and the question again. */
@@ -134,10 +120,10 @@ function messagesIn(input: unknown): readonly Said[] {
 /** Chat Completions has events without names, and a last one that is no JSON. */
 async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<string, void> {
   try {
-    for await (const chunk of chunks) yield `data: ${JSON.stringify(chunk)}\n\n`;
+    for await (const chunk of chunks) yield dataLine(chunk);
   } catch (error) {
     if (!(error instanceof TaskFailed) && !(error instanceof TriadError)) throw error;
-    yield `data: ${JSON.stringify(error instanceof TaskFailed ? error.body : bodyOf(error))}\n\n`;
+    yield dataLine(error instanceof TaskFailed ? error.body : bodyOf(error));
   }
   yield "data: [DONE]\n\n";
 }

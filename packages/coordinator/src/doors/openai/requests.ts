@@ -1,5 +1,5 @@
 /** Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each agent has its own. What would change the answer is refused. */
-import { limits, TriadError } from "@triad/protocol";
+import { isToken, limits, TriadError } from "@triad/protocol";
 import type { Said } from "../chats/chats.ts";
 import { unfit } from "./errors.ts";
 
@@ -56,7 +56,7 @@ export function askedIn(body: Fields, said: readonly Said[], param: string): Ask
   const { model, stream, user, safety_identifier: safe } = body;
   if (typeof model !== "string") throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
   const [team, ...agent] = model.split("/");
-  if (team !== TEAM || (agent.length > 0 && agent.join("/") === ""))
+  if (team !== TEAM || (agent.length > 0 && !isToken(agent.join("/"))))
     throw new TriadError(
       "TRIAD_AGENT_UNKNOWN",
       `There is no model "${model}". Use \`triad\`, or \`triad/AGENT\` for one agent. /v1/models lists all.`,

@@ -2,11 +2,11 @@
  * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named `triad`, which clients show but don't execute. A message whose
  * text became void is missing in the final response.
  */
-import type { Json, Usage } from "@triad/protocol";
-import type { CallPart, Part, ResultPart } from "../parts/part.ts";
+import type { CallPart, Json, Part, ResultPart, Usage } from "@triad/protocol";
+import { questionText } from "../parts/questions.ts";
 import type { About } from "./chat-completions.ts";
 import { TaskFailed } from "./errors.ts";
-import { type AnswerEnd, type AnswerParts, questionText } from "./shown-answer.ts";
+import type { AnswerEnd, AnswerParts } from "./shown-answer.ts";
 
 interface TextContent {
   readonly type: "output_text";

@@ -1,7 +1,6 @@
 /** What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and questions as text. */
-import type { Usage } from "@triad/protocol";
+import type { Part, QuestionPart, TaskEnds, Usage, WaitsPart } from "@triad/protocol";
 import { added, NO_USAGE } from "../../rules/state/usage.ts";
-import type { Part, QuestionPart, TaskEnds, WaitsPart } from "../parts/part.ts";
 import { TaskFailed } from "./errors.ts";
 
 export type AnswerEnd = (WaitsPart & { readonly questions: readonly QuestionPart[] }) | TaskEnds;
@@ -42,10 +41,6 @@ const without = (all: Usage, before: Usage): Usage => ({
   tokensOut: Math.max(0, all.tokensOut - before.tokensOut),
   costUsd: Math.max(0, all.costUsd - before.costUsd),
 });
-
-export function questionText({ text, choices }: Pick<QuestionPart, "text" | "choices">): string {
-  return choices === undefined ? text : `${text}\n\nAnswer with: ${choices.join(", ")}`;
-}
 
 /** Joins texts for clients that can only append. Paragraphs are kept apart. */
 export class Appended {

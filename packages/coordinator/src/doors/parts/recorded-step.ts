@@ -1,14 +1,15 @@
 /** Reads what the log knows about a step: the texts that its models have streamed, its tool calls, and its questions with their answers. */
 import { type EffectOutcome, effectKind, isSleep, type Json, type StoredBody, TOOL_PREFIX, type Usage } from "@triad/protocol";
 import { shownValue } from "../../api/views/shown-value.ts";
-import { questionId, schemaOf } from "../../leader/questions/waiting-view.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { added, NO_USAGE } from "../../rules/state/usage.ts";
+import { type Asker, questionOf } from "./questions.ts";
 import type { Happening, Scene } from "./shown-text.ts";
 
 /** The result of a tool call that asks a person first. The call goes on in a later effect. */
 const ASKS = "triad:asked";
+const APPROVAL = /^May the tool "(.+?)" be called with (.*)\?$/s;
 
 interface Timed {
   readonly at: number;
@@ -17,23 +18,15 @@ interface Timed {
   /** Of the model that wrote the text. */
   readonly usage?: Usage;
 }
+/** Of `turn.generate`. In an answer of `turn.model`, it has `toolCallId`, and its input as text. */
 interface ModelCall {
+  readonly toolCallId?: string;
   readonly id?: string;
   readonly input?: Json;
-}
-/** Who asks. */
-export interface Asker {
-  readonly task: string;
-  readonly step: number;
-  readonly member: number;
 }
 
 const fieldsOf = (value: Json | undefined): Readonly<Record<string, Json | undefined>> =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Readonly<Record<string, Json>>) : {};
-
-/** The id of a question's part. */
-export const questionPartId = ({ task, step, member }: Asker, effect: EffectRecord): string =>
-  `question-${task}-${step}-${member}-${effect.n}-${questionId(effect)}`;
 
 export class RecordedStep {
   /** The last answer of a model reached its limit of tokens. */
@@ -95,13 +88,21 @@ export class RecordedStep {
         outcome?.kind === "returned" || this.isOver || all.some((later) => later.n > n && (later.startedAt ?? 0) >= (endedAt ?? 0));
       if (outcome !== null && isFinal) await this.result(id, effect, outcome);
     } else if (outcome?.kind === "returned" && effectKind(effect).operation === "chat") {
-      const { text, streamed, calls, cutShort, finishReason, tokensIn, tokensOut, costUsd } = fieldsOf(await this.valueOf(outcome));
+      const { text, streamed, calls, content, cutShort, finishReason, tokensIn, tokensOut, costUsd } = fieldsOf(
+        await this.valueOf(outcome),
+      );
       this.cutShort = cutShort === "length" || fieldsOf(finishReason)["unified"] === "length";
       const said = streamed === true && isAlone && typeof text === "string" ? text : "";
       const usage = { tokensIn: Number(tokensIn ?? 0), tokensOut: Number(tokensOut ?? 0), costUsd: Number(costUsd ?? 0) };
       this.items.push({ at: endedAt ?? 0, n, item: said, usage });
-      for (const { id, input = null } of (Array.isArray(calls) ? calls : []) as readonly ModelCall[])
-        if (id !== undefined) this.inputs.set(id, input);
+      this.noteInputs(calls ?? content);
+    }
+  }
+
+  private noteInputs(calls: Json | undefined): void {
+    for (const { id, toolCallId, input = null } of (Array.isArray(calls) ? calls : []) as readonly ModelCall[]) {
+      if (id !== undefined) this.inputs.set(id, input);
+      else if (toolCallId !== undefined && typeof input === "string") this.inputs.set(toolCallId, shownValue(input) ?? input);
     }
   }
 
@@ -111,8 +112,8 @@ export class RecordedStep {
     if (begun !== undefined) return begun;
     const id = `call-${step}-${member}-${n}`;
     if (toolCall !== undefined) this.open.set(toolCall, id);
-    const tool = question === null ? name.slice(TOOL_PREFIX.length) : (/^May the tool "(.+?)" be called/.exec(question)?.[1] ?? "");
-    const given = this.inputs.get(toolCall ?? "") ?? (input === undefined ? null : (shownValue(input) ?? input));
+    const [, tool = name.slice(TOOL_PREFIX.length), shown = input] = APPROVAL.exec(question ?? "") ?? [];
+    const given = this.inputs.get(toolCall ?? "") ?? (shown === undefined ? null : (shownValue(shown) ?? shown));
     this.put(startedAt, n, { type: "call", step: this.step, id, tool, input: given });
     return id;
   }
@@ -136,19 +137,12 @@ export class RecordedStep {
   }
 
   private ask(asker: Asker, effect: EffectRecord, order: number): void {
-    const { n, name, question, answer = {}, toolCall, startedAt, outcome, endedAt, by } = effect;
-    const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
-    const call = toolCall === undefined ? undefined : this.open.get(toolCall);
-    const { task, step: asked, member } = asker;
-    const own = questionId(effect);
-    const id = questionPartId(asker, effect);
-    this.put(startedAt, order, {
-      ...{ type: "question", step: this.step, id, task, asked, member, n, questionId: own },
-      text: question ?? `Nobody knows whether "${name}" happened. What did it return?`,
-      ...(answer.choices === undefined ? {} : { choices: answer.choices }),
-      ...(schema === undefined ? {} : { schema }),
-      ...(call === undefined ? {} : { call }),
-    });
+    const { name, toolCall, startedAt, outcome, endedAt, by } = effect;
+    // The question whether a call was made is no approval: its answer becomes the call's result.
+    const call = toolCall === undefined || name !== "ask" ? undefined : this.open.get(toolCall);
+    const question = questionOf(asker, effect);
+    const { id } = question;
+    this.put(startedAt, order, { type: "question", step: this.step, ...question, ...(call === undefined ? {} : { call }) });
     if (outcome === null && !this.isOver) return;
     const value = outcome?.kind === "returned" ? shownValue(outcome.value) : undefined;
     const said = value === undefined ? {} : { answer: value };

@@ -4,7 +4,7 @@
  * A step may begin several times, and then repeats its text. So new text is compared with what the reader has: what is equal is skipped, and text is taken
  * back only from the first difference on.
  */
-import type { AnswerPart, CallPart, Part, QuestionPart, ResultPart } from "./part.ts";
+import type { AnswerPart, CallPart, Part, QuestionPart, ResultPart } from "@triad/protocol";
 
 /** What happened in a step beside its text. */
 export type Happening = CallPart | ResultPart | QuestionPart | AnswerPart;

@@ -1,4 +1,6 @@
-/** Follows a task and returns its parts (part.ts), from the beginning to its end. */
+/** Follows a task and returns its parts, from the beginning to its end. */
+
+import type { Part } from "@triad/protocol";
 import { type LiveEvent, type StoredBody, TriadError, type Usage } from "@triad/protocol";
 import type { AppliedNotice } from "../../leader/replica.ts";
 import type { Clock, HistoryReader, Messenger } from "../../ports.ts";
@@ -6,7 +8,6 @@ import { waitsForPeople } from "../../rules/state/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import { added, NO_USAGE, paidInStep } from "../../rules/state/usage.ts";
 import { LiveText } from "./live-text.ts";
-import type { Part } from "./part.ts";
 import { RecordedStep } from "./recorded-step.ts";
 import { type Scene, ShownStep, withLive, withOutput } from "./shown-text.ts";
 

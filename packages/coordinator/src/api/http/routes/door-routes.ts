@@ -10,7 +10,8 @@ import type { HeldRequests } from "../held-requests.ts";
 export interface DoorCall {
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
-  readonly held: HeldRequests;
+  /** Aborted when the client has gone or lost its access, or the server closes. */
+  readonly signal: AbortSignal;
   readonly streaming: EventStreamOptions;
 }
 
@@ -22,7 +23,7 @@ export interface Door {
   readonly sendError: (error: unknown, request: FastifyRequest, reply: FastifyReply) => void;
 }
 
-type DoorName = "ai-sdk" | "openai";
+type DoorName = "ai-sdk" | "openai" | "mcp" | "a2a" | "tasks";
 export type OpenDoor = (name: DoorName) => Promise<Door>;
 
 interface DoorRoute {
@@ -31,7 +32,8 @@ interface DoorRoute {
   readonly url: string;
   readonly operationId: string;
   readonly summary: string;
-  readonly right: Right;
+  /** If absent, the route needs no key. */
+  readonly right?: Right;
 }
 
 const ROUTES: readonly DoorRoute[] = [
@@ -59,6 +61,22 @@ const ROUTES: readonly DoorRoute[] = [
     ...{ door: "ai-sdk", method: "POST", url: "/v1/chat/:chat/stop", operationId: "stopChat", right: "submit" },
     summary: "Cancel the task of a chat.",
   },
+  {
+    ...{ door: "mcp", method: "POST", url: "/mcp", operationId: "callMcp", right: "submit" },
+    summary: "The team as an MCP server, with the tools `ask`, `get`, `answer` and `cancel`.",
+  },
+  {
+    ...{ door: "a2a", method: "GET", url: "/.well-known/agent-card.json", operationId: "getAgentCard" },
+    summary: "The team's agent card for A2A.",
+  },
+  {
+    ...{ door: "a2a", method: "POST", url: "/a2a", operationId: "callA2a", right: "submit" },
+    summary: "A2A 1.0 and 0.3 over JSON-RPC.",
+  },
+  {
+    ...{ door: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
+    summary: "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers.",
+  },
 ];
 
 export function registerDoorRoutes(
@@ -77,7 +95,7 @@ export function registerDoorRoutes(
       ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE"),
     };
     server.route({
-      ...{ method, url, exposeHeadRoute: false, config: { right, inSpaces: true } },
+      ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true } },
       schema: { tags: [door], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,
       errorHandler: async (error, request, reply) => {
@@ -88,7 +106,12 @@ export function registerDoorRoutes(
       handler: async (request, reply) => {
         const operation = (await open()).operations[operationId];
         if (operation === undefined) throw new Error(`the door ${door} lacks ${operationId}`);
-        return operation({ request, reply, held, streaming });
+        const { signal, release } = held.hold(reply.raw);
+        const answer = await operation({ request, reply, signal, streaming }).finally(release);
+        if (reply.sent) return reply;
+        // Whoever is still connected can repeat the request, and gets the same task.
+        if (signal.aborted) throw new TriadError("TRIAD_NOT_READY", "This coordinator has ended the request. Repeat it at another one.");
+        return answer;
       },
     });
   }

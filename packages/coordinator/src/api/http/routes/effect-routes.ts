@@ -21,7 +21,7 @@ function placeOf(text: string): number {
   return n;
 }
 
-function wordOf({ answer, done }: z.output<typeof effectBodySchema>): PersonAnswer {
+export function wordOf({ answer, done }: z.output<typeof effectBodySchema>): PersonAnswer {
   if (answer === undefined && done === undefined) return { kind: "repeat" };
   const name = answer === undefined ? "done" : "answer";
   const value = JSON.stringify(answer ?? done);

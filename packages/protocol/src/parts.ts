@@ -2,7 +2,9 @@
  * A task as a list of parts, for protocols that show what agents do. The list only grows. Everybody who reads it gets it from the beginning, at any time and
  * from any coordinator.
  */
-import type { EndStatus, Json, TaskError, Usage } from "@triad/protocol";
+import type { TaskError, Usage } from "./api-types.ts";
+import type { EndStatus } from "./enums.ts";
+import type { Json } from "./json.ts";
 
 /** Where a part belongs. A hand-off begins the next step. */
 interface InStep {
@@ -44,7 +46,7 @@ export interface ResultPart extends InStep {
   readonly refused?: true;
 }
 
-/** A question to a person. `task`, `asked`, `member` and `n` say what to answer with `Commands.resolveEffect`. */
+/** A question to a person. `client.answer(part.task, answer, part)` answers it. */
 export interface QuestionPart extends InStep {
   readonly type: "question";
   /** Unique within the task. */

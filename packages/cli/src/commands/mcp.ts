@@ -1,0 +1,97 @@
+/**
+ * `triad mcp`: passes MCP's messages between stdio and `/mcp` of the cluster. If a coordinator fails, the next one gets the same request with the same
+ * idempotency key. The command also starts while the cluster is down, and then answers each request with the reason.
+ */
+import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
+import { SseParser } from "@triad/client/sse-parser";
+import { messageOf, TriadError } from "@triad/protocol/words";
+import { apiToken } from "../configuration.ts";
+import { type ClusterFlags, clusterUrls } from "../connect.ts";
+import { EXIT } from "../exit-code.ts";
+import { jsonLine, note } from "../output.ts";
+
+interface Message {
+  readonly jsonrpc?: unknown;
+  readonly id?: unknown;
+  readonly method?: unknown;
+  readonly params?: { readonly requestId?: unknown };
+}
+
+/** Together longer than an election. */
+const TRIES = 9;
+const PAUSE_MS = 500;
+const ANOTHER_CAN = 503;
+const NO_JSON = -32_700;
+const INTERNAL = -32_603;
+
+export async function runMcp(flags: ClusterFlags): Promise<number> {
+  const urls = await clusterUrls(flags);
+  const token = apiToken();
+  const open = new Map<unknown, { readonly stop: AbortController; readonly done: Promise<unknown> }>();
+  if (process.stdin.isTTY) note("This command is for MCP clients, which start it themselves. It reads their messages. Ctrl-D ends it.");
+  for await (const line of createInterface({ input: process.stdin })) {
+    const { id, method, params } = messageIn(line);
+    if (method === "notifications/cancelled") open.get(params?.requestId)?.stop.abort();
+    // The server has no session, so other notifications mean nothing to it.
+    if (id === undefined) continue;
+    const stop = new AbortController();
+    const done = pass(line, id, urls, token, stop.signal)
+      .catch((error: unknown) => stop.signal.aborted || fail(id, INTERNAL, error))
+      .finally(() => open.delete(id));
+    open.set(id, { stop, done });
+  }
+  await Promise.all([...open.values()].map(({ done }) => done));
+  return EXIT.done;
+}
+
+function messageIn(line: string): Message {
+  try {
+    return line.trim() === "" ? {} : (JSON.parse(line) ?? {});
+  } catch (error) {
+    fail(null, NO_JSON, error);
+    return {};
+  }
+}
+
+function fail(id: unknown, code: number, error: unknown): void {
+  jsonLine({ jsonrpc: "2.0", id, error: { code, message: `${error instanceof TriadError ? `${error.code}: ` : ""}${messageOf(error)}` } });
+}
+
+async function pass(body: string, id: unknown, urls: readonly string[], token: string | undefined, signal: AbortSignal): Promise<void> {
+  const headers = {
+    ...{ "content-type": "application/json", accept: "application/json, text/event-stream", "idempotency-key": crypto.randomUUID() },
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+  };
+  let problem = "";
+  for (let tries = 0; tries < TRIES; tries++) {
+    if (tries >= urls.length) await pause(PAUSE_MS, undefined, { signal });
+    try {
+      const url = urls[tries % urls.length]?.replace(/\/+$/, "");
+      return await printAnswer(await fetch(`${url}/mcp`, { method: "POST", headers, body, signal }), id);
+    } catch (error) {
+      signal.throwIfAborted();
+      problem = messageOf((error as Error).cause ?? error);
+    }
+  }
+  throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no coordinator answers at ${urls.join(", ")}: ${problem}`);
+}
+
+/** @throws if the response lacks the answer */
+async function printAnswer(response: Response, id: unknown): Promise<void> {
+  if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
+    const message = (await response.json()) as Message;
+    if (response.status === ANOTHER_CAN || message.jsonrpc === undefined) throw new Error(JSON.stringify(message));
+    // A wrong key is refused before the id is read.
+    return jsonLine({ ...message, id });
+  }
+  const parser = new SseParser(Number.POSITIVE_INFINITY);
+  for await (const piece of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    for (const { data } of parser.feed(piece)) {
+      const message = JSON.parse(data) as Message;
+      jsonLine(message);
+      if (message.id === id) return;
+    }
+  }
+  throw new Error("the stream ended before the answer");
+}

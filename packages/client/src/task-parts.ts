@@ -1,0 +1,88 @@
+/** Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all parts again, and what the reader has is skipped. */
+import { limits, type Part, TriadError } from "@triad/protocol/words";
+import { backOffMs } from "./back-off.ts";
+import { EMPTY_STREAMS_MAX, type EventStreamOptions, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
+import { pause } from "./pause.ts";
+import type { RequestSender } from "./request-sender.ts";
+import { SseParser } from "./sse-parser.ts";
+
+/** A part may hold a whole output, and JSON writes a character with up to six. */
+const PART_LENGTH_MAX = 7 * limits.BODY_BYTES_MAX;
+
+export async function* taskParts(
+  requests: RequestSender,
+  taskPath: string,
+  { idleMs = IDLE_MS_DEFAULT, ...options }: Omit<EventStreamOptions, "lastEventId">,
+): AsyncGenerator<Part, void, undefined> {
+  const known = new KnownParts();
+  let cause: unknown;
+  for (let fruitless = 0; fruitless <= EMPTY_STREAMS_MAX; fruitless++) {
+    const { response, leave } = await requests.open(`${taskPath}/parts`, { headers: { accept: "text/event-stream" }, ...options });
+    const openedAt = performance.now();
+    try {
+      for await (const event of eventsOf(response, idleMs, new SseParser(PART_LENGTH_MAX))) {
+        for (const part of typeof event === "string" ? [] : known.news(JSON.parse(event.data) as Part)) {
+          fruitless = 0;
+          yield part;
+          if (part.type === "end") return;
+        }
+      }
+    } catch (error) {
+      cause = error;
+    }
+    // Silence is no error: a person may take days to answer.
+    if (performance.now() - openedAt >= idleMs / 2) fruitless = 0;
+    leave();
+    await pause(backOffMs(fruitless, 1, Math.random()), options.signal);
+  }
+  throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "The stream of parts keeps ending without a new one.", undefined, { cause });
+}
+
+/** What the reader has. Texts are compared, because a repetition may come in other pieces, or from another attempt. */
+class KnownParts {
+  /** The reader's step, and its text. */
+  #step = 0;
+  #text = "";
+  /** How much of that text the current stream has sent. */
+  #at = 0;
+  #waits = false;
+  readonly #told = new Set<string>();
+
+  news(part: Part): readonly Part[] {
+    if (part.type === "end") return [part];
+    const news = part.type === "waits" ? (this.#waits ? [] : [part]) : [...this.#inStep(part)];
+    if (news.length > 0) this.#waits = part.type === "waits";
+    return news;
+  }
+
+  *#inStep(part: Extract<Part, { readonly step: number }>): Generator<Part> {
+    if (part.step > this.#step) {
+      this.#step = part.step;
+      this.#text = "";
+      this.#told.clear();
+    }
+    if (part.step < this.#step || this.#told.has("stepEnd")) return;
+    if (part.type === "text") return yield* this.#say(part.text);
+    if (part.type === "void") return yield* this.#cut(part.kept.length);
+    if (part.type === "step") this.#at = 0;
+    if (part.type === "stepEnd") yield* this.#cut(this.#at);
+    const key = "id" in part ? `${part.type} ${part.id}` : part.type;
+    if (!this.#told.has(key)) yield part;
+    this.#told.add(key);
+  }
+
+  *#say(text: string): Generator<Part> {
+    if (this.#at < this.#text.length && !text.startsWith(this.#text.slice(this.#at, this.#at + text.length))) yield* this.#cut(this.#at);
+    const rest = text.slice(this.#text.length - this.#at);
+    this.#at += text.length;
+    this.#text += rest;
+    if (rest !== "") yield { type: "text", step: this.#step, text: rest };
+  }
+
+  *#cut(length: number): Generator<Part> {
+    this.#at = length;
+    if (length === this.#text.length) return;
+    this.#text = this.#text.slice(0, length);
+    yield { type: "void", step: this.#step, kept: this.#text };
+  }
+}

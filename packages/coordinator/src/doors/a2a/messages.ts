@@ -1,0 +1,72 @@
+/** Takes a message of either version of A2A. It opens a task, or answers the question of the task that it names. Its id makes a repetition harmless. */
+import { z } from "zod";
+import { idOf } from "../../api/http/access-check.ts";
+import type { Desk } from "../desk/desk.ts";
+import { RPC, RpcError, readParams } from "../desk/json-rpc.ts";
+import { askersOf, openQuestions } from "../parts/questions.ts";
+
+export const A2A = {
+  noTask: -32_001,
+  hasEnded: -32_002,
+  noPush: -32_003,
+  unsupported: -32_004,
+  content: -32_005,
+  version: -32_009,
+} as const;
+
+export const noPush = (): RpcError => new RpcError(A2A.noPush, "Push notifications are not supported. The cluster can send webhooks.");
+
+const sent = z.object({
+  message: z.object({
+    messageId: z.string().min(1),
+    taskId: z.string().nullish(),
+    contextId: z.string().nullish(),
+    parts: z.array(z.object({ text: z.string().optional(), data: z.unknown().optional() })).min(1),
+  }),
+  configuration: z
+    .object({
+      ...{ returnImmediately: z.boolean().nullish(), taskPushNotificationConfig: z.unknown().optional() },
+      ...{ blocking: z.boolean().nullish(), pushNotificationConfig: z.unknown().optional() },
+    })
+    .nullish(),
+});
+type Message = z.output<typeof sent>["message"];
+
+export interface Taken {
+  readonly task: string;
+  /** Whether the client waits until the task ends or asks. */
+  readonly waits: boolean;
+  readonly answered?: string;
+  readonly complaint?: string | undefined;
+}
+
+export async function takeMessage(desk: Desk, params: unknown, agent: string | undefined): Promise<Taken> {
+  const { message, configuration: how } = readParams(sent, params);
+  if (how?.taskPushNotificationConfig || how?.pushNotificationConfig) throw noPush();
+  const waits = how?.returnImmediately !== true && how?.blocking !== false;
+  const { messageId, taskId, contextId } = message;
+  const key = desk.digest("a2a", messageId);
+  if (taskId) return { ...(await answer(desk, taskId, message, key)), waits };
+  const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
+  return { task: await desk.open({ input: textOf(message), idempotencyKey: key, ...where }), waits };
+}
+
+async function answer(desk: Desk, name: string, message: Message, key: string): Promise<Omit<Taken, "waits">> {
+  const { state } = desk.ports;
+  const task = await desk.find(name);
+  if (message.contextId && idOf(desk.caller, message.contextId) !== task.conversation)
+    throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
+  if (askersOf(state, task).some(({ resolutions }) => resolutions.includes(key))) return { task: task.id };
+  const [question] = openQuestions(state, task);
+  if (question === undefined)
+    throw new RpcError(A2A.unsupported, `The task is ${task.status} and asks nothing. To say more, send \`contextId\` without \`taskId\`.`);
+  return { task: task.id, answered: question.id, complaint: await desk.answer(question, textOf(message), key) };
+}
+
+function textOf({ parts }: Message): string {
+  const texts = parts.map(({ text, data }) => {
+    if (text === undefined && data === undefined) throw new RpcError(A2A.content, "A message can have texts and data, but no files.");
+    return text ?? JSON.stringify(data);
+  });
+  return texts.join("\n");
+}

@@ -1,0 +1,18 @@
+/** Answers a request at a door with server-sent events. */
+import { pumpEvents, type StreamEvent } from "../../api/http/event-stream.ts";
+import type { DoorCall } from "../../api/http/routes/door-routes.ts";
+
+/** @returns whether the reader got all of them */
+export async function sendEvents(
+  { request, reply, signal, streaming }: DoorCall,
+  events: AsyncIterable<StreamEvent | string>,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<boolean> {
+  reply.hijack();
+  const outcome = await pumpEvents(reply.raw, events, signal, { ...streaming, headers });
+  if (outcome.kind === "failed") request.log.error({ err: outcome.error, url: request.url }, "the answer's stream failed");
+  return outcome.kind === "ended";
+}
+
+/** An event without a name. */
+export const dataLine = (data: unknown): string => `data: ${JSON.stringify(data)}\n\n`;

@@ -1,0 +1,117 @@
+/**
+ * Runs a call of a tool. A client with forms gets a question as a form, and repeats its call with the answer and with `requestState`. That state is only the
+ * task's id. It needs no signature, because the caller's rights and space are checked as for any other id.
+ */
+import { TriadError } from "@triad/protocol";
+import { z } from "zod";
+import { allows } from "../../api/access/guard.ts";
+import { quoted } from "../../api/http/problems.ts";
+import type { Desk } from "../desk/desk.ts";
+import { RPC, RpcError, readParams } from "../desk/json-rpc.ts";
+import { openQuestions } from "../parts/questions.ts";
+import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
+import { answerInput, askInput, refusal, taskInput, toolResult } from "./tools.ts";
+
+/** Lines about the progress, and then the result. */
+export type ToolRun = AsyncIterable<string | object> | readonly object[];
+
+interface Client {
+  readonly hasForms: boolean;
+  readonly signal: AbortSignal;
+  /** Its Idempotency-Key. */
+  readonly key: string | undefined;
+}
+
+interface Begun {
+  readonly task: string;
+  readonly complaint?: string | undefined;
+  /** Set if the call opened the task. */
+  readonly digest?: string;
+  /** `dismissed`: the person has closed the form, so it is not shown again. */
+  readonly was?: "cancelled" | "dismissed";
+}
+
+/** Most clients give up after 60 s. */
+const WAIT_MS = 45_000;
+
+const toolCall = z.object({
+  name: z.string(),
+  arguments: z.unknown().optional(),
+  requestState: z.string().optional(),
+  inputResponses: z.record(z.string(), filledForm).default({}),
+});
+
+const TOOLS: Readonly<Record<string, (desk: Desk, input: unknown, client: Client) => Promise<Begun>>> = {
+  async ask(desk, input, { key }) {
+    const { message, agent, conversation } = readParams(askInput, input);
+    // Models fill fields that they don't need with empty texts.
+    const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}) };
+    const digest = desk.digest("mcp", order, key);
+    return { task: await desk.open(order, { digest, chat: digest, ...(key === undefined ? {} : { repeats: true }) }), digest };
+  },
+  get: async (desk, input) => ({ task: (await desk.find(readParams(taskInput, input).task)).id }),
+  async answer(desk, input) {
+    const { task: name, questionId, answer } = readParams(answerInput, input);
+    const task = await desk.find(name);
+    // A repeated call must not answer the next question.
+    const question = openQuestions(desk.ports.state, task).find(({ id }) => id === questionId);
+    return { task: task.id, complaint: question && (await desk.answer(question, answer, desk.digest(questionId))) };
+  },
+  async cancel(desk, input) {
+    const { id } = await desk.find(readParams(taskInput, input).task);
+    await desk.cancel(id);
+    return { task: id, was: "cancelled" };
+  },
+};
+
+export async function beginCall(desk: Desk, params: unknown, client: Client): Promise<ToolRun> {
+  const { name, arguments: input, requestState, inputResponses } = readParams(toolCall, params);
+  const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
+  if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
+  try {
+    return run(desk, await (requestState === undefined ? tool(desk, input, client) : takeForm(desk, requestState, inputResponses)), client);
+  } catch (error) {
+    // The model sees a result, and can correct its call.
+    if (error instanceof RpcError) return [refusal(`TRIAD_BAD_REQUEST: ${error.message}`)];
+    if (error instanceof TriadError && error.status < 500) return [refusal(`${error.code}: ${error.message}`)];
+    throw error;
+  }
+}
+
+async function takeForm(desk: Desk, name: string, forms: Readonly<Record<string, FilledForm>>): Promise<Begun> {
+  const task = await desk.find(name);
+  for (const question of openQuestions(desk.ports.state, task)) {
+    const form = forms[question.id];
+    if (form === undefined) continue;
+    const value = answerIn(form, question);
+    if (value === undefined) return { task: task.id, was: "dismissed" };
+    return { task: task.id, complaint: await desk.answer(question, value, desk.digest(question.id)) };
+  }
+  return { task: task.id };
+}
+
+async function* run(desk: Desk, { task, complaint, digest, was }: Begun, { hasForms, signal }: Client): AsyncGenerator<string | object> {
+  try {
+    if (was === undefined && complaint === undefined) yield* progress(desk, task, signal);
+  } finally {
+    if (signal.aborted && digest !== undefined) await desk.left(digest, task);
+  }
+  const standing = await desk.standing(task);
+  const { question } = standing;
+  if (question !== undefined && hasForms && was === undefined && desk.mayAnswer(question) && allows(desk.caller, "read"))
+    yield { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint) } };
+  else yield toolResult(standing, complaint !== undefined || (standing.task.error !== null && was !== "cancelled"), complaint);
+}
+
+async function* progress(desk: Desk, task: string, signal: AbortSignal): AsyncGenerator<string> {
+  const late = new AbortController();
+  const cancel = desk.ports.clock.schedule(WAIT_MS, () => late.abort());
+  try {
+    for await (const part of desk.follow(task, AbortSignal.any([signal, late.signal]))) {
+      if (part.type === "step") yield `${part.agent || "An ensemble"} works on it.`;
+      if (part.type === "call") yield `The tool ${part.tool} is called.`;
+    }
+  } finally {
+    cancel();
+  }
+}

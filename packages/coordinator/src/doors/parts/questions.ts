@@ -1,0 +1,48 @@
+/** The questions of a task, and of the tasks that it has called. */
+import type { QuestionPart } from "@triad/protocol";
+import { questionId, schemaOf } from "../../leader/questions/waiting-view.ts";
+import { questions } from "../../rules/state/journal.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+
+/** Who asks. */
+export interface Asker {
+  readonly task: string;
+  readonly step: number;
+  readonly member: number;
+}
+
+export type Question = Omit<QuestionPart, "type" | "step" | "call">;
+
+export function questionOf({ task, step, member }: Asker, effect: EffectRecord): Question {
+  const { n, name, question, answer = {} } = effect;
+  const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
+  const own = questionId(effect);
+  return {
+    ...{ id: `question-${task}-${step}-${member}-${n}-${own}`, task, asked: step, member, n, questionId: own },
+    text: question ?? `Nobody knows whether "${name}" happened. What did it return?`,
+    ...(answer.choices === undefined ? {} : { choices: answer.choices }),
+    ...(schema === undefined ? {} : { schema }),
+  };
+}
+
+/** The task, and the called ones that have asked something. */
+export function askersOf(state: StateReader, { id, events }: TaskRecord): readonly TaskRecord[] {
+  const ids = new Set([id]);
+  for (let n = 1; n <= events; n++) ids.add(state.taskEvent(id, n)?.called?.task ?? id);
+  return [...ids].flatMap((one) => state.task(one) ?? []);
+}
+
+export function openQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
+  if (task.phase === "ended") return [];
+  return askersOf(state, task).flatMap(({ id, step }) =>
+    step === null
+      ? []
+      : questions(state, id, step).map(({ member, effect }) => questionOf({ task: id, step: step.n, member: member.member }, effect)),
+  );
+}
+
+/** For protocols that show a question as text. @param complaint why the last answer was refused */
+export function questionText({ text, choices }: Pick<Question, "text" | "choices">, complaint?: string): string {
+  return [complaint, text, choices && `Answer with: ${choices.join(", ")}`].filter((one) => one !== undefined).join("\n\n");
+}
