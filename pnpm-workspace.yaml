@@ -5,6 +5,7 @@ nodeVersion: 26.10.0 # engines are judged against this, not the system's Node
 engineStrict: true
 verifyDepsBeforeRun: false
 catalog:
+  "@a2a-js/sdk": 1.3.0
   "@ai-sdk/anthropic": 4.0.105
   "@ai-sdk/mcp": 2.0.99
   "@ai-sdk/openai": 4.0.118
@@ -12,6 +13,7 @@ catalog:
   "@ai-sdk/provider": 4.0.38
   "@biomejs/biome": 2.6.8
   "@fastify/swagger": 9.9.3
+  "@modelcontextprotocol/client": 2.6.0
   "@modelcontextprotocol/sdk": 1.32.3
   "@nats-io/transport-node": 3.4.0
   "@opentelemetry/api": 1.10.0
@@ -42,6 +44,7 @@ catalog:
   modern-tar: 0.8.6
   msgpackr: 2.1.4
   oidc-provider: 9.16.1
+  openai: 7.79.0
   pino: 10.4.0
   piscina: 5.3.2
   playwright-core: 1.65.1

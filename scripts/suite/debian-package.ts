@@ -69,3 +69,7 @@ export async function debianPackage({ binary, package: name, usedBy }: DebianPac
   }
   return installed;
 }
+
+/** The headless shell needs half the CPU time of the full browser and is enough for the tests. */
+export const BROWSER: string =
+  findProgram("chromium-headless-shell") === undefined && findProgram("chromium") !== undefined ? "chromium" : "chromium-headless-shell";

@@ -4,6 +4,8 @@
  * Invariant: a part that did not run, or whose counts can't be read, counts as failed.
  */
 import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export interface PartResult {
@@ -52,6 +54,16 @@ export function runCommand(
 /** Runs a tool that counts as one check. */
 export async function passOrFail(command: string, args: readonly string[], cwd: string): Promise<Counts> {
   return (await runCommand(command, args, cwd)) === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
+}
+
+/** Runs `use` with a temporary folder and always removes it afterwards. */
+export async function withScratch(use: (folder: string) => Promise<Counts>): Promise<Counts> {
+  const folder = mkdtempSync(join(tmpdir(), "triad-test-"));
+  try {
+    return await use(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 /** Corrects a tool's counts by its exit code: a tool that exited with an error or ran nothing has at least one failure. */

@@ -1,11 +1,11 @@
 /** The parts of scripts/test in the order in which they run. Parts that fail fast come first. */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { saveCompiledCode, TestCluster } from "@triad/testkit";
+import { saveCompiledCode } from "@triad/testkit";
 import { adoption } from "./adoption.ts";
-import { debianPackage, findProgram, installMissing } from "./debian-package.ts";
-import { type Counts, type Part, passOrFail, reconcile, runCommand } from "./part.ts";
+import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
+import { judges } from "./judges.ts";
+import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
 import { tarballs } from "./tarballs.ts";
 
 const lint: Part = {
@@ -26,24 +26,11 @@ const unused: Part = {
   run: (root) => passOrFail("knip", ["--no-progress"], root),
 };
 
-/** Runs `use` with a temporary folder and always removes it afterwards. */
-async function withScratch(use: (folder: string) => Promise<Counts>): Promise<Counts> {
-  const folder = mkdtempSync(join(tmpdir(), "triad-test-"));
-  try {
-    return await use(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
 function readJson(file: string): unknown {
   if (!existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-/** The headless shell needs half the CPU time of the full browser and is enough for the tests. */
-const BROWSER =
-  findProgram("chromium-headless-shell") === undefined && findProgram("chromium") !== undefined ? "chromium" : "chromium-headless-shell";
 const PAGE_TESTS = ["dashboard", "dashboard-states"].map((name) => `test/integration/${name}.test.ts`);
 
 /** Tests that need a program which neither npm nor the set-up installs. Without `files`, only some tests of a file need it, and they skip themselves. */
@@ -114,24 +101,6 @@ const acceptance: Part = {
       const { results = [] } = (readJson(report) ?? {}) as { results?: readonly { readonly ok: boolean }[] };
       const passed = results.filter((result) => result.ok).length;
       return reconcile({ passed, failed: results.length - passed }, exitCode);
-    }),
-};
-
-/** Programs that use Triad through other projects' clients. They may lie beside the checkout. */
-const judgesFolder = (root: string): string => resolve(root, "..", "shared", "judges");
-
-const judges: Part = {
-  name: "judges",
-  does: "only if named: installs OpenAI's clients and lets ../shared/judges use them with three coordinators",
-  onRequest: true,
-  leftOut: (root) => (existsSync(judgesFolder(root)) ? undefined : "no ../shared/judges beside this checkout"),
-  run: (root) =>
-    withScratch(async (folder) => {
-      cpSync(judgesFolder(root), folder, { recursive: true });
-      const token = "judges";
-      await using cluster = await TestCluster.start({ team: join(folder, "team.ts"), workers: 1, env: { TRIAD_API_TOKEN: token } });
-      // The cluster ends with this function.
-      return await passOrFail(process.execPath, [join(folder, "openai", "judge.mjs"), cluster.info.http.join(), token], folder);
     }),
 };
 
