@@ -69,7 +69,11 @@ describe("a space's limits", () => {
     const failed = { type: "StepFailed", task: "t1@acme", step: 1, member: 0, fence, cause: "threw", terminal: true } as const;
     state.one({ ...failed, error, retryAt: 0, assign: [] }, AT);
     expect(spaceAt(state.tx, "acme", AT).month.usd).toBe(0.75);
-    state.one({ type: "RetryTask", task: "t1@acme", request: "r", assign: [pick(state, "t1@acme", 1, "alice", "w1")] }, AT);
+    const retry = { type: "RetryTask", task: "t1@acme", request: "r", assign: [pick(state, "t1@acme", 1, "alice", "w1")] } as const;
+    state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 0.5 } }, AT);
+    expect(state.one(retry, AT)).toMatchObject({ code: "TRIAD_SPACE_LIMIT" });
+    state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 1 } }, AT);
+    state.one(retry, AT);
     expect(spaceAt(state.tx, "acme", AT)).toMatchObject({ tasks: 1, month: { usd: 0 } });
     state.one(finished(state, "t1@acme"), AT);
     spend("t2", 0.25);

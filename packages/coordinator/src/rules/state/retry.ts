@@ -3,6 +3,7 @@ import { type CommandResult, limits, type Pick, type RetryTask, type TaskStatus 
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
+import { spaceRefusal } from "./spaces.ts";
 import type { StateReader } from "./state-reader.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
@@ -24,6 +25,8 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     return refused("TRIAD_TASK_NOT_RETRYABLE", message);
   }
   if (tx.meta().running >= limits.OPEN_TASKS_MAX) return refused("TRIAD_OVERLOADED", `${tx.meta().running} tasks are open`);
+  const full = spaceRefusal(tx, task.id, app.at);
+  if (full !== undefined) return full;
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return { ...ok, task: task.id, status: reopen(app, { ...task, resolutions }, command.assign) };
 }

@@ -52,11 +52,10 @@ export function countInSpace(app: Application, task: TaskRecord, change: 1 | -1)
   const space = spaceOf(task.id);
   if (space === "" || task.parent !== undefined) return;
   const { limits, tasks, minute, month } = spaceAt(app.tx, space, app.at);
-  const isNew = change === 1 && task.endedAt === null;
   const record: SpaceRecord = {
     limits,
     tasks: tasks + change,
-    minute: isNew ? { ...minute, tasks: minute.tasks + 1 } : minute,
+    minute: change === 1 ? { ...minute, tasks: minute.tasks + 1 } : minute,
     month: { ...month, usd: Math.max(0, month.usd - change * (task.usage?.costUsd ?? 0)) },
   };
   app.tx.put(keys.space(space), record);
