@@ -7,6 +7,7 @@
 import type { z } from "zod";
 import * as access from "../../packages/coordinator/src/api/http/shapes/access.ts";
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
+import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
 import * as requests from "../../packages/coordinator/src/api/http/shapes/requests.ts";
 import * as tasks from "../../packages/coordinator/src/api/http/shapes/tasks.ts";
 import * as team from "../../packages/coordinator/src/api/http/shapes/team.ts";
@@ -21,6 +22,8 @@ const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   scheduleFields: { strategy: "How", to: "AgentName" },
   taskFilter: { status: "readonly TaskStatus[]", limit: "number" },
   feedbackRequest: {},
+  questionFilter: { limit: "number" },
+  usageFilter: { days: "number" },
 };
 const PARAMETERS: Readonly<Record<string, string>> = { submitFields: "<How, Start>", scheduleFields: "<How>" };
 
@@ -38,7 +41,9 @@ interface Definition {
 }
 const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as Definition;
 
-const schemas = Object.entries({ ...access, ...tasks, ...team, ...observer, ...requests } as Readonly<Record<string, z.ZodType>>)
+const schemas = Object.entries({ ...access, ...tasks, ...team, ...observer, ...reports, ...requests } as Readonly<
+  Record<string, z.ZodType>
+>)
   .filter(([name]) => !name.endsWith("Schema"))
   .sort(([a], [b]) => (a < b ? -1 : 1));
 /** A schema with another description has the same definition. */

@@ -219,6 +219,21 @@ describe("a space", () => {
     expect(/"samples":(.*?)}/.exec(seen)?.[1]).toBe("[]");
   });
 
+  it("reaches no other space by a filter or a list of ids", async () => {
+    const read = async (path: string) => (await send("web@acme", "GET", path)).json();
+    const foreign = await owner.submit({ input: "count me", conversation: "sum@beta", to: "caller" });
+    await eventually("the called agent asks", async () => (await owner.questions({ task: foreign.id })).total === 1);
+    expect((await read(`/v1/questions?space=beta&task=${foreign.id}`)).total).toBe(0);
+    const changed = await send("web@acme", "POST", "/v1/task-changes", { change: "cancel", tasks: [foreign.id] });
+    expect((await changed.json()).tasks).toMatchObject([{ error: { code: "TRIAD_TASK_NOT_FOUND" } }]);
+    await owner.answer((await owner.questions({ task: foreign.id })).questions[0]?.task ?? "", "yes");
+    await foreign.result();
+    expect((await owner.usage({ space: "beta", agent: "caller" })).total.steps).toBe(1);
+    expect((await read("/v1/usage?space=beta&agent=caller")).total.steps).toBe(0);
+    const open = await owner.submit({ input: "end me", to: "asker" });
+    expect((await owner.changeTasks("cancel", [foreign.id, open.id])).map(({ status }) => status)).toEqual(["completed", "cancelled"]);
+  });
+
   it("has limits, and a refusal names them", async () => {
     await owner.limitSpace("gamma", { tasksPerMinute: 0 });
     const refused = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });

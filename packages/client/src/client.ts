@@ -2,18 +2,19 @@
  * The client of a Triad cluster, over HTTP (Node and browsers) or NATS. It knows the routes and makes each request safe to
  * repeat. request-sender.ts finds a coordinator that answers.
  */
-import { mintId, TriadError } from "@triad/protocol/words";
-import { httpTransport } from "./http-transport.ts";
-import { pathPart } from "./path-part.ts";
+import { batchesOf, mintId, TriadError } from "@triad/protocol/words";
+import { type ConnectOptions, openTransport } from "./connection.ts";
+import { pathPart, queryOf } from "./path-part.ts";
 import { RETRY_MS_DEFAULT, RequestSender, TRY_MS_DEFAULT, UNREACHABLE_MS_DEFAULT } from "./request-sender.ts";
 import { isOpen, TASK_FIELDS, Task } from "./task.ts";
-import type { Fetch, Transport } from "./transport.ts";
+import type { Transport } from "./transport.ts";
 import type {
   AcceptedTask,
   AccessKeyView,
   AgentView,
   AnswerOptions,
   CallerIdentity,
+  ChangedTask,
   ClusterMembersView,
   ClusterView,
   ConversationView,
@@ -22,44 +23,29 @@ import type {
   ExplainRequest,
   ExplainView,
   FeedbackRequest,
+  HistoryEntry,
   KeyRequest,
+  LogView,
   NewKeyView,
   OpenStepView,
+  QuestionFilter,
+  QuestionList,
   ScheduleRequest,
   ScheduleView,
   SpaceView,
   StepDetailView,
   SubmitRequest,
+  TaskChange,
   TaskFilter,
   TaskListView,
   TaskView,
+  UsageFilter,
+  UsageReport,
   VersionView,
   WaitingView,
 } from "./types.ts";
 
-export interface ConnectOptions {
-  /** Address of a coordinator, such as `http://127.0.0.1:7070`. With several in `urls`, the next one is tried if one does not answer. */
-  readonly url?: string;
-  readonly urls?: readonly string[];
-  /**
-   * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers, `nats://host:port`, with credentials as `nats://user:password@host` or
-   * `nats://token@host`. Not available in browsers. The connection keeps the process running until `close()`.
-   */
-  readonly servers?: string | readonly string[];
-  /** With `servers`: the content of a .creds file. */
-  readonly creds?: string;
-  /** With `servers`: the cluster's name, if several clusters answer there. */
-  readonly cluster?: string;
-  /** Bearer token. Needed if the cluster listens beyond loopback. Not used with `servers`, because NATS has its own credentials. */
-  readonly token?: string;
-  readonly fetch?: Fetch;
-  /** Throw TRIAD_CLUSTER_UNREACHABLE after this time without any answer. Default: 10 s. */
-  readonly unreachableMs?: number;
-  /** How long to repeat a request that was refused but may be repeated. Default: 30 s. */
-  readonly retryMs?: number;
-  /** Time limit for one try at one coordinator. Default: 10 s. */
-  readonly tryMs?: number;
-}
+export type { ConnectOptions };
 
 export interface CallOptions {
   readonly signal?: AbortSignal;
@@ -192,10 +178,27 @@ export class TriadClient {
 
   /** A page of the list of tasks: open ones first, then ended ones, latest first. */
   async tasks(filter: TaskFilter = {}, options: CallOptions = {}): Promise<TaskListView> {
-    const { status, ...words } = filter;
-    const query = new URLSearchParams(status === undefined ? {} : { status: status.join(",") });
-    for (const [name, value] of Object.entries(words)) if (value !== undefined) query.set(name, String(value));
-    return this.#requests.json("GET", `/v1/tasks${query.size === 0 ? "" : `?${query}`}`, ["tasks"], options);
+    return this.#requests.json("GET", `/v1/tasks${queryOf(filter)}`, ["tasks"], options);
+  }
+
+  /** Retries or cancels any number of tasks. A task that can't be changed has an `error` in the result, and does not hinder the others. */
+  async changeTasks(change: TaskChange, ids: readonly string[], options: CallOptions = {}): Promise<readonly ChangedTask[]> {
+    const changed: ChangedTask[] = [];
+    for (const tasks of batchesOf(ids)) {
+      const call = { body: { change, tasks, idempotencyKey: mintKey() }, ...options };
+      changed.push(...(await this.#requests.json<{ tasks: ChangedTask[] }>("POST", "/v1/task-changes", ["tasks"], call)).tasks);
+    }
+    return changed;
+  }
+
+  /** A page of the open questions to people, the most urgent first. */
+  async questions(filter: QuestionFilter = {}, options: CallOptions = {}): Promise<QuestionList> {
+    return this.#requests.json("GET", `/v1/questions${queryOf(filter)}`, ["questions"], options);
+  }
+
+  /** Steps, errors, tokens and costs by day, agent and model. */
+  async usage(filter: UsageFilter = {}, options: CallOptions = {}): Promise<UsageReport> {
+    return this.#requests.json("GET", `/v1/usage${queryOf(filter)}`, ["total"], options);
   }
 
   /** Everything that a step did, in order. Works for committed steps, and for those that run, wait or have failed. */
@@ -341,8 +344,17 @@ export class TriadClient {
   /** Who did what, the newest first: up to 200 deeds, those before number `before`. */
   async deeds(options: CallOptions & { readonly before?: number } = {}): Promise<readonly DeedView[]> {
     const { before, ...call } = options;
-    const path = `/v1/deeds${before === undefined ? "" : `?before=${before}`}`;
-    return (await this.#requests.json<{ deeds: DeedView[] }>("GET", path, ["deeds"], call)).deeds;
+    return (await this.#requests.json<{ deeds: DeedView[] }>("GET", `/v1/deeds${queryOf({ before })}`, ["deeds"], call)).deeds;
+  }
+
+  /** Crashes, leaders, workers and deployments, the newest first: up to 200 entries, those before number `before`. */
+  async history({ before, ...call }: CallOptions & { readonly before?: number } = {}): Promise<readonly HistoryEntry[]> {
+    return (await this.#requests.json<{ history: HistoryEntry[] }>("GET", `/v1/history${queryOf({ before })}`, ["history"], call)).history;
+  }
+
+  /** The end of the log of a coordinator or worker. */
+  async log(id: string, options: CallOptions = {}): Promise<LogView> {
+    return this.#requests.json("GET", `/v1/logs/${pathPart(id)}`, ["lines"], options);
   }
 }
 
@@ -354,18 +366,3 @@ function mintOne(kind: "request" | "schedule"): string {
 }
 
 const mintKey = (): string => mintOne("request");
-
-async function openTransport(options: ConnectOptions, unreachableMs: number, signal: AbortSignal | undefined): Promise<Transport> {
-  const { url, urls = [], servers, creds, cluster, fetch } = options;
-  if (servers === undefined) return httpTransport([...(url === undefined ? [] : [url]), ...urls], fetch);
-  if (url !== undefined || urls.length > 0) throw new TriadError("TRIAD_BAD_REQUEST", "Pass `url` or `servers` to connect(), not both.");
-  // Imported under a name that stands for another file in browser bundles (package.json, `imports`).
-  const { openNatsTransport } = await import("#nats");
-  return openNatsTransport({
-    servers: [servers].flat().join(","),
-    ...(creds === undefined ? {} : { creds }),
-    ...(cluster === undefined ? {} : { cluster }),
-    unreachableMs,
-    ...(signal === undefined ? {} : { signal }),
-  });
-}

@@ -158,6 +158,14 @@ export interface CandidateScore {
   readonly parts: ScoreParts;
 }
 
+export interface ChangedTask {
+  readonly task: string;
+  /** Its status afterwards. A task that had ended before it was cancelled keeps its status. */
+  readonly status?: TaskStatus;
+  /** Instead of `status`: why the change was refused. */
+  readonly error?: TaskError;
+}
+
 export interface ClusterView {
   readonly cluster: string;
   /** The feature level: the release whose rules the cluster follows. */
@@ -248,7 +256,7 @@ export interface EffectView {
   readonly state: "running" | "done" | "failed" | "waiting" | "again";
   /** The latest attempt that called it. */
   readonly attempt: number;
-  /** The beginning of its input, as JSON text. */
+  /** The beginning of its input, as JSON text. A long input of a model call lacks the middle of its texts instead. */
   readonly input?: string;
   /** Its result. With `outputBytes`: only the beginning, as text. */
   readonly output?: Json;
@@ -307,6 +315,19 @@ export interface HealthView {
   readonly lagMs: Readonly<Record<string, number>>;
 }
 
+export interface HistoryEntry {
+  /** From 1, without gaps. */
+  readonly n: number;
+  /** ISO 8601, by the leader's clock. */
+  readonly at: string;
+  /** One of leads, started, crashed, down, back, joined, removed, workerUp, workerLeft, workerLost, deployed, rolledBack, set. Later versions may add kinds. */
+  readonly kind: string;
+  /** The coordinator, worker, version or setting. */
+  readonly of: string;
+  /** The leader's term, the version's share in percent, or the setting's value. */
+  readonly detail?: string;
+}
+
 /** The agent that judges or merges the answers, by its name (`to`) or by its skills (`requires`). */
 export type Joiner = {
   readonly to: string;
@@ -347,6 +368,12 @@ export type LiveEventView = {
   };
 };
 
+export interface LogView {
+  readonly file: string;
+  /** The oldest first. */
+  readonly lines: readonly string[];
+}
+
 export interface MemberView {
   readonly agent: string;
   readonly worker: string;
@@ -384,6 +411,20 @@ export interface Observation {
   readonly text: string;
 }
 
+export interface OpenQuestion {
+  readonly task: string;
+  readonly conversation: string;
+  /** The beginning of the task's input. */
+  readonly input: string;
+  /** The person for whom the task is done. */
+  readonly user?: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly askedAt: string;
+  /** The deadline of the question or of its task, whichever comes first. */
+  readonly dueAt?: string;
+  readonly waiting: WaitingView;
+}
+
 export interface OpenStepView {
   readonly task: string;
   readonly conversation: string;
@@ -413,6 +454,33 @@ export interface OverviewView {
   readonly cluster: ClusterView;
   readonly health: HealthView;
   readonly parked: readonly TaskRow[];
+}
+
+export interface QuestionFilter {
+  /** Only this agent. */
+  readonly agent?: string;
+  /** Only questions of this task, and of the tasks that it called. */
+  readonly task?: string;
+  /** Only what is in this space. */
+  readonly space?: string;
+  /** Questions per page, at most 1000. */
+  readonly limit?: number;
+  /** Value of `next` from the previous page. */
+  readonly after?: string;
+}
+
+export interface QuestionList {
+  /** The earliest deadline first. Then those without one, the oldest first. */
+  readonly questions: readonly OpenQuestion[];
+  /** Questions on all pages. */
+  readonly total: number;
+  /** All agents that ask, whatever `agent` says. */
+  readonly agents: readonly {
+    readonly agent: string;
+    readonly questions: number;
+  }[];
+  /** Pass it as `after` to get the next page. Absent on the last page. */
+  readonly next?: string;
 }
 
 export type Requirements = Readonly<Record<string, number>>;
@@ -850,7 +918,7 @@ export interface TaskFilter {
   readonly status?: readonly TaskStatus[];
   /** Name of the task's first or last agent. */
   readonly agent?: string;
-  /** Text in an id, the error, the latest facts, or the beginning of the input or the answer. */
+  /** Words in the input, the answer, the error, the user, open questions or the latest facts, or a part of an id. Case and accents do not count. */
   readonly q?: string;
   /** Opened at this time or later, ISO 8601. */
   readonly from?: string;
@@ -871,6 +939,8 @@ export interface TaskListView {
   readonly tasks: readonly TaskRow[];
   /** Pass it as `after` to get the next page. Absent on the last page. A page may be short or empty although others follow. */
   readonly next?: string;
+  /** With `next`: how many tasks were examined for this page. */
+  readonly examined?: number;
 }
 
 export interface TaskRow {
@@ -1039,6 +1109,55 @@ export interface Usage {
   readonly costUsd: number;
 }
 
+export interface UsageFilter {
+  /** How many days, today included. Days are in UTC. */
+  readonly days?: number;
+  /** Only this agent. */
+  readonly agent?: string;
+  /** Only calls of this model. */
+  readonly model?: string;
+  /** Only what is in this space. */
+  readonly space?: string;
+}
+
+export interface UsageReport {
+  readonly total: UsageSums;
+  /** The newest first, without the days on which nothing happened. */
+  readonly days: readonly UsageRow[];
+  /** The most expensive first. */
+  readonly agents: readonly UsageRow[];
+  /** The most expensive first. An empty name stands for what steps reported themselves. */
+  readonly models: readonly UsageRow[];
+  /** Sums up to this day have been removed to make room. */
+  readonly incompleteUntil?: string;
+}
+
+export interface UsageRow {
+  /** The day, the agent or the model. */
+  readonly name: string;
+  /** Steps that succeeded. Each answer of an ensemble's member counts. */
+  readonly steps: number;
+  readonly failedAttempts: number;
+  /** Calls of models, failed ones included. */
+  readonly calls: number;
+  readonly failedCalls: number;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+}
+
+export interface UsageSums {
+  /** Steps that succeeded. Each answer of an ensemble's member counts. */
+  readonly steps: number;
+  readonly failedAttempts: number;
+  /** Calls of models, failed ones included. */
+  readonly calls: number;
+  readonly failedCalls: number;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+}
+
 export interface Verdict {
   readonly aggregate: "first" | "majority" | "weighted" | "judge" | "merge" | "best";
   /** For a vote: number of members that gave this answer. If the vote ended early, those until then. */
@@ -1117,6 +1236,13 @@ export interface WaitingView {
   readonly choices?: readonly string[];
   /** JSON Schema of the answer. */
   readonly schema?: Json;
+  /** The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments. */
+  readonly tool?: {
+    readonly name: string;
+    readonly arguments: Json;
+    /** JSON Schema of the arguments. */
+    readonly schema: Json;
+  };
   /** After this time, the step goes on without an answer. */
   readonly until?: string;
   /** For a call whose outcome is unknown: the beginning of its input, as JSON text. */
@@ -1134,4 +1260,8 @@ export interface WorkerView {
   readonly http: string;
   /** Version of the team that it runs. */
   readonly version?: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly downSince?: string;
+  /** If it is down: whether it crashed or fell silent, instead of stopping in an orderly way. */
+  readonly lost?: boolean;
 }

@@ -4,16 +4,19 @@
  */
 import type { ClusterView, CoordinatorView } from "./api-types.ts";
 import { plural } from "./figures.ts";
+import { shellWord } from "./shell-word.ts";
 
 export type HealthState = "ok" | "warn" | "bad";
 
 export interface ClusterFault {
-  readonly key: "majority" | "leader" | "workers" | "down" | "copy" | "crashed";
+  readonly key: "majority" | "leader" | "workers" | "down" | "copy" | "crashed" | "lost";
   readonly state: "warn" | "bad";
   readonly title: string;
   readonly what: string;
   /** The next step. Commands and files are in backticks. */
   readonly next: string;
+  /** The processes whose logs may have the reason. */
+  readonly logs?: readonly string[];
 }
 
 /** A crash is reported for this long after the coordinator is up again. */
@@ -25,7 +28,8 @@ export const votersOf = ({ coordinators }: ClusterView): readonly CoordinatorVie
   coordinators.filter(({ learner }) => learner !== true);
 
 const isDown = ({ role }: CoordinatorView): boolean => role === "down";
-const names = (coordinators: readonly CoordinatorView[]): string => coordinators.map(({ id }) => id).join(", ");
+const idsOf = (processes: readonly { readonly id: string }[]): readonly string[] => processes.map(({ id }) => id);
+const names = (processes: readonly { readonly id: string }[]): string => idsOf(processes).join(", ");
 
 /** The time of day in the reader's time zone, with the date if it is another day. */
 function moment(at: number, now: number): string {
@@ -33,7 +37,7 @@ function moment(at: number, now: number): string {
   return now - at < DAY_MS ? time : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
 }
 
-function since(down: readonly CoordinatorView[], now: number): string {
+function since(down: readonly { readonly downSince?: string }[], now: number): string {
   const times = down.flatMap(({ downSince }) => (downSince === undefined ? [] : [Date.parse(downSince)]));
   return times.length === 0 ? "" : ` since ${moment(Math.min(...times), now)}`;
 }
@@ -41,6 +45,14 @@ function since(down: readonly CoordinatorView[], now: number): string {
 function logsOf(coordinators: readonly CoordinatorView[]): string {
   const logs = coordinators.flatMap(({ log }) => (log === undefined ? [] : [`\`${log}\``]));
   return logs.length === 0 ? "`triad doctor` names its log. Look there for the reason." : `Look for the reason in ${logs.join(" and ")}.`;
+}
+
+/** A command that works in any folder. `triad up` keeps the logs in the data directory, so their paths name it. */
+function command({ coordinators }: ClusterView, words: string): string {
+  const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
+    log.endsWith(`/logs/${id}.log`) ? [log.slice(0, log.lastIndexOf("/logs/"))] : [],
+  );
+  return `\`triad ${words}${dataDir ? ` --data-dir ${shellWord(dataDir)}` : ""}\``;
 }
 
 function downFault(view: ClusterView, now: number): ClusterFault | undefined {
@@ -52,16 +64,16 @@ function downFault(view: ClusterView, now: number): ClusterFault | undefined {
   const when = `Not heard from${since(down, now)}.`;
   if (spare < 0) {
     return {
-      ...{ key: "majority", state: "bad", title },
+      ...{ key: "majority", state: "bad", title, logs: idsOf(down) },
       what: `${when} Without a majority, nothing is committed. Accepted tasks are kept.`,
-      next: `${logsOf(down)} \`triad up\` starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
+      next: `${logsOf(down)} ${command(view, "up")} starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
     };
   }
   const left = spare === 0 ? "no further loss" : `the loss of ${spare} more`;
   return {
-    ...{ key: "down", state: "warn", title },
+    ...{ key: "down", state: "warn", title, logs: idsOf(down) },
     what: `${when} The cluster works, and tolerates ${left}.`,
-    next: `${logsOf(down)} If it does not start again, replace it: \`triad coordinators replace ${down[0]?.id}\`.`,
+    next: `${logsOf(down)} If it does not start again, replace it: ${command(view, `coordinators replace ${down[0]?.id}`)}.`,
   };
 }
 
@@ -71,7 +83,7 @@ function crashFault({ coordinators }: ClusterView, now: number): ClusterFault | 
   const times = back.map(({ id, startedAt = "" }) => `${id} is up again since ${moment(Date.parse(startedAt), now)}`);
   return {
     ...{ key: "crashed", state: "warn", title: `${plural(back.length, "coordinator")} crashed: ${names(back)}` },
-    ...{ what: `${times.join(", ")}.`, next: logsOf(back) },
+    ...{ what: `${times.join(", ")}.`, next: logsOf(back), logs: idsOf(back) },
   };
 }
 
@@ -80,9 +92,30 @@ function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
   const one = coordinators.find(({ copyProblem }) => copyProblem !== undefined);
   if (one === undefined) return undefined;
   return {
-    ...{ key: "copy", state: "warn", title: `${one.id} can't copy its state for another coordinator` },
+    ...{ key: "copy", state: "warn", title: `${one.id} can't copy its state for another coordinator`, logs: [one.id] },
     what: `${one.copyProblem}. The other one was away, and stays behind until it gets a copy.`,
     next: `Free space on the disk of ${one.id}, as much as its data folder uses. The next try is within a minute.`,
+  };
+}
+
+function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
+  if (view.workers.some(({ state }) => state === "up")) return undefined;
+  const last = view.workers.toSorted((a, b) => (a.downSince ?? "").localeCompare(b.downSince ?? "")).slice(-1);
+  return {
+    ...{ key: "workers", state: "bad", title: "No worker is up", logs: idsOf(last) },
+    what: `Tasks are accepted, but wait for a worker${since(last, now)}.`,
+    next: `Start workers with ${command(view, "scale workers 2")}, or on another machine with \`triad worker\`.`,
+  };
+}
+
+/** Another worker may have taken its place under another name, so it is reported only for a while. */
+function lostWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
+  const lost = view.workers.filter((one) => one.lost === true && now - Date.parse(one.downSince ?? "") < CRASH_SHOWN_MS);
+  if (lost.length === 0) return undefined;
+  return {
+    ...{ key: "lost", state: "warn", title: `${plural(lost.length, "worker")} lost: ${names(lost)}`, logs: idsOf(lost) },
+    what: `Not heard from${since(lost, now)}. Other workers have taken over the steps.`,
+    next: `Look for the reason in its log. If it does not start again by itself, run ${command(view, `restart ${idsOf(lost).join(" ")}`)}.`,
   };
 }
 
@@ -90,24 +123,20 @@ function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
 export function clusterFaults(view: ClusterView, now: number): readonly ClusterFault[] {
   const down = downFault(view, now);
   const hasMajority = down?.key !== "majority";
+  const noWorker = noWorkerFault(view, now);
   const faults: (ClusterFault | undefined)[] = [
     hasMajority ? undefined : down,
     view.leader !== null || !hasMajority
       ? undefined
       : {
-          ...{ key: "leader", state: "bad", title: "No leader" },
+          ...{ key: "leader", state: "bad", title: "No leader", logs: idsOf(view.coordinators) },
           what: "Nothing is committed until the coordinators have elected one. That takes less than a second.",
-          next: "If it takes longer, they can't reach each other over NATS: run `triad doctor`.",
+          next: `If it takes longer, they can't reach each other over NATS: run ${command(view, "doctor")}.`,
         },
-    view.workers.some(({ state }) => state === "up")
-      ? undefined
-      : {
-          ...{ key: "workers", state: "bad", title: "No worker is up" },
-          what: "Tasks are accepted, but wait for a worker.",
-          next: "Start workers with `triad scale workers 2`, or on another machine with `triad worker`.",
-        },
+    noWorker,
     hasMajority ? down : undefined,
     copyFault(view),
+    noWorker === undefined ? lostWorkerFault(view, now) : undefined,
     crashFault(view, now),
   ];
   return faults.filter((fault) => fault !== undefined);

@@ -7,6 +7,7 @@ import { addKey, limitSpace, removeKey, who } from "./access.ts";
 import { bodyRefSchema } from "./body.ts";
 import { answerRulesSchema, chatAnswer, effectName, onDoubtSchema, outcomeSchema, place, verdictSchema } from "./effects.ts";
 import { WHEN_BUSY } from "./enums.ts";
+import { noteCluster } from "./history.ts";
 import { eachLabel } from "./labels.ts";
 import * as limits from "./limits.ts";
 import { noticesSent, setNoticeAddresses } from "./notices.ts";
@@ -375,6 +376,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   forgetConversation,
   setNoticeAddresses,
   noticesSent,
+  noteCluster,
   tick,
 ]);
 export type Command = Shape<typeof commandSchema>;

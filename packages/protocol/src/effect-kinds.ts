@@ -5,6 +5,7 @@
 import type { EffectView } from "./api-types.ts";
 import type { Json } from "./json.ts";
 import { SLEEP } from "./limits.ts";
+import { answerText, messageText, modelCallWords } from "./model-messages.ts";
 
 /** What records, views and a worker's calls have in common. */
 export interface KnownEffect {
@@ -115,9 +116,13 @@ export function modelOf(input: string = ""): string | undefined {
   return fieldOf(input, "model") || undefined;
 }
 
+/** The model for people. Of `openai-compatible:URL#name`, the name is enough. */
+export function modelName(input?: string): string | undefined {
+  return modelOf(input)?.replace(/^.*#/s, "");
+}
+
 function withModel(title: string, input?: string): string {
-  // Of `openai-compatible:URL#name`, the name is enough.
-  const model = modelOf(input)?.replace(/^.*#/s, "");
+  const model = modelName(input);
   return model === undefined ? title : `${title}, ${model}`;
 }
 
@@ -133,17 +138,5 @@ function fieldOf(input: string, name: string): string {
 }
 
 function promptOf(input: string): string {
-  const texts = [fieldOf(input, "system"), fieldOf(input, "prompt")].filter((text) => text !== "");
-  return texts.length === 0 ? input : texts.join("\n\n");
-}
-
-/** The text of a model's answer, and its tool calls. */
-function answerText(output: Json): string {
-  if (typeof output !== "object" || output === null || !("text" in output)) return textOf(output);
-  const calls = "calls" in output && Array.isArray(output["calls"]) ? (output["calls"] as readonly Json[]) : [];
-  const asked = calls.map((call) => {
-    const { name = "", input = null } = (call ?? {}) as { readonly name?: string; readonly input?: Json };
-    return `calls tool ${name} with ${JSON.stringify(input)}`;
-  });
-  return [String(output["text"]), ...asked].filter((text) => text !== "").join("\n");
+  return modelCallWords({ input })?.sent.map(messageText).join("\n\n") ?? input;
 }

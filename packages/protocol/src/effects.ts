@@ -86,6 +86,10 @@ export const answerRulesSchema = z.object({
   withinMs: optional(whole.min(1)),
   /** What the step gets if nobody answers in time, in the format of an outcome's value. If absent, it gets an error. */
   otherwise: optional(inline),
+  /** The call that needs this approval, if the person may change its arguments. They and their schema are JSON texts. From feature level 2. */
+  tool: optional(
+    z.object({ name: effectName, arguments: text(limits.ARGUMENTS_LENGTH_MAX), schema: text(limits.ANSWER_SCHEMA_BYTES_MAX) }),
+  ),
 });
 /** Rules for the answer to a question. From feature level 1. */
 export interface AnswerRules extends Shape<typeof answerRulesSchema> {}

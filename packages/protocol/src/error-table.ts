@@ -32,6 +32,7 @@ export const ERRORS = {
     meaning: "No conversation has this id. It was never opened, or its retention time has passed.",
   },
   TRIAD_WORKER_NOT_FOUND: { status: 404, retryable: false, meaning: "No worker has registered with this id." },
+  TRIAD_LOG_NOT_FOUND: { status: 404, retryable: false, meaning: "This coordinator can't read that log. Look where the process runs." },
   TRIAD_ROUTE_NOT_FOUND: { status: 404, retryable: false, meaning: "No such route; see /openapi.json." },
   TRIAD_METHOD_NOT_ALLOWED: { status: 405, retryable: false, meaning: "The route does not support this method." },
   TRIAD_IDEMPOTENCY_CONFLICT: {

@@ -28,3 +28,12 @@ export function duration(ms: number): string {
 }
 
 export const plural = (count: number, one: string, many = `${one}s`): string => `${whole(count)} ${count === 1 ? one : many}`;
+
+/** The time left until a deadline, rounded down: "in 19 min". */
+export function dueWords(dueAt: string | undefined, now: number): string {
+  if (dueAt === undefined) return "no deadline";
+  const ms = Date.parse(dueAt) - now;
+  if (ms < SECOND) return "now";
+  const [size, unit] = ms < MINUTE ? [SECOND, "s"] : ms < 2 * HOUR ? [MINUTE, "min"] : ms < 2 * DAY ? [HOUR, "h"] : [DAY, "d"];
+  return `in ${Math.floor(ms / size)} ${unit}`;
+}

@@ -70,6 +70,7 @@ export {
   quantiseScaled,
 } from "./embedding.ts";
 export { encodeLevelEntry, FEATURE_LEVEL, levelOfEntry } from "./feature-level.ts";
+export type { NoteCluster } from "./history.ts";
 export { isFinishedStep } from "./hot-checks.ts";
 export { localOf, momentOf } from "./local-time.ts";
 export { withUniqueKeys } from "./log-line.ts";

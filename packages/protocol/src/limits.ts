@@ -163,6 +163,15 @@ export const NOTICES_KEPT = 100_000;
 /** Keys of the API, and deeds in the audit list. The oldest deeds are removed first. */
 export const ACCESS_KEYS_MAX = 10_000;
 export const DEEDS_KEPT = 10_000;
+/** Entries of the cluster's history. */
+export const HISTORY_KEPT = 2_000;
+/** Sums of costs and errors, one for each day, space, agent and model. */
+export const TALLIES_KEPT = 50_000;
+export const USAGE_DAYS_MAX = 3_660;
+/** Tasks that one request retries or cancels. */
+export const TASKS_CHANGED_MAX = 200;
+/** Open questions in one response. */
+export const QUESTIONS_LISTED_MAX = 1_000;
 export const SCHEDULE_ID_LENGTH_MAX = 40;
 export const CRON_LENGTH_MAX = 256;
 /** Effects of one step. Each takes two commands in the log. A step that needs more should be split. */
@@ -186,6 +195,8 @@ export const INPUT_SHOWN_BYTES_MAX: number = 8 * KIB;
 export const CHOICES_MAX = 32;
 export const CHOICE_LENGTH_MAX = 256;
 export const ANSWER_SCHEMA_BYTES_MAX: number = 16 * KIB;
+/** A tool's arguments as JSON text. A person can approve longer ones, but not change them. */
+export const ARGUMENTS_LENGTH_MAX = 16_384;
 /** Stack of a failed attempt. Enough for the frames of the agent's own code. */
 export const STACK_LENGTH_MAX = 4096;
 /** Ids kept per task of the requests that let a waiting step continue, so that repeating one succeeds. */

@@ -20,6 +20,7 @@ export type {
   CallerIdentity,
   CallerView,
   CandidateScore,
+  ChangedTask,
   ClusterView,
   ConversationView,
   CoordinatorView,
@@ -29,15 +30,20 @@ export type {
   FeedbackRequest,
   GoesOnView,
   HealthView,
+  HistoryEntry,
   Joiner,
   KeyRequest,
   LiveEventView,
+  LogView,
   MemberView,
   ModelLineView,
   NewKeyView,
   Observation,
+  OpenQuestion,
   OpenStepView,
   OverviewView,
+  QuestionFilter,
+  QuestionList,
   Requirements,
   RoutingDecision,
   Sample,
@@ -67,6 +73,10 @@ export type {
   TranscriptEvent,
   TripleView,
   Usage,
+  UsageFilter,
+  UsageReport,
+  UsageRow,
+  UsageSums,
   Verdict,
   VersionFiguresView,
   VersionView,
@@ -74,9 +84,10 @@ export type {
   WaitingView,
   WorkerView,
 } from "./api-types.ts";
+export { changedArguments } from "./approval.ts";
 export { type ClusterFault, clusterFaults, clusterHealth, type HealthState, votersOf } from "./cluster-words.ts";
 export { durationMs } from "./duration.ts";
-export { type EffectKind, effectKind, isSleep, modelOf, OWN_CALL, TOOL_PREFIX, textOf } from "./effect-kinds.ts";
+export { type EffectKind, effectKind, isSleep, modelName, modelOf, OWN_CALL, TOOL_PREFIX, textOf } from "./effect-kinds.ts";
 export { answererOf, begunAt, type EffectWords, effectWords, questionWords } from "./effect-words.ts";
 export type { AnswerRules, EffectOutcome, EffectVerdict, JournalEntry, OnDoubt, OpenEffect } from "./effects.ts";
 export {
@@ -98,18 +109,25 @@ export {
 } from "./enums.ts";
 export { ERRORS, type ErrorBody, type ErrorCode, type ErrorEntry, errorFromBody, isErrorCode, messageOf, TriadError } from "./errors.ts";
 export { eventBytes } from "./event-bytes.ts";
-export { duration, number, plural, usd, whole } from "./figures.ts";
+export { dueWords, duration, number, plural, usd, whole } from "./figures.ts";
+export { HISTORY_KINDS, type HistoryKind, historyWords } from "./history-words.ts";
 export { type IdKind, idIn, isId, isSpace, isToken, KEY_PREFIX, mintId, nameIn, spaceOf } from "./ids.ts";
 export { type FactsDelta, isFactName, isFactValue, isJson, type Json } from "./json.ts";
+export { parsedJson } from "./json-beginning.ts";
 export { eachLabel, hasLabels, LABELS, type Labels, labelsOf } from "./labels.ts";
 export * as limits from "./limits.ts";
 export { type LongNumber, longNumberIn, longNumberProblem } from "./long-numbers.ts";
 export type { CatchUpView, ClusterMember, ClusterMembersView, ClusterMemberView } from "./members.ts";
+export { type ModelCallWords, type ModelMessage, messageText, modelCallWords } from "./model-messages.ts";
 export { maxPayloadError, type NatsAddress, parseNatsAddress, takesFrames, tlsProblem, withoutTls } from "./nats-address.ts";
 export { NATS_ROLES, type NatsRole, natsPermissions } from "./nats-roles.ts";
 export type * from "./parts.ts";
+export { reasonInWords } from "./reason-words.ts";
+export { shellWord } from "./shell-word.ts";
 export { parseStart, START_EXAMPLES, START_FORMS, type Start } from "./start-at.ts";
 export { untilStopped, withoutEchoes } from "./stop-signal.ts";
 export type { Fact, Facts, FailureCause, NextMove, Pick } from "./task.ts";
+export { batchesOf, changeableAmong, changeWords, type TaskChange, withoutCalled } from "./task-changes.ts";
+export { type TextSearch, textSearch } from "./text-search.ts";
 export { verdictWords } from "./verdict-words.ts";
 export { visibleText } from "./visible-text.ts";

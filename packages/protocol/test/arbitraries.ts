@@ -370,6 +370,16 @@ export const commandByType: { readonly [T in CommandType]: fc.Arbitrary<CommandO
   ),
   ForgetConversation: record<CommandOf<"ForgetConversation">>({ type: constant("ForgetConversation"), conversation: id, who }, ["who"]),
   SetNoticeAddresses: record({ type: constant("SetNoticeAddresses"), addresses: fc.array(text(64), { maxLength: 3 }) }),
+  NoteCluster: record({
+    ...{ type: constant("NoteCluster"), leader: token, term: whole },
+    coordinators: fc.array(
+      fc.record(
+        { id: token, startedAt: whole, crashed: fc.constant(true as const), downSince: whole },
+        { requiredKeys: ["id"], noNullPrototype: true },
+      ),
+      { maxLength: 3 },
+    ),
+  }),
   NoticesSent: record({ type: constant("NoticesSent"), address: text(64), next: whole }),
   RemoveKey: record<CommandOf<"RemoveKey">>({ type: constant("RemoveKey"), key: id, who }, ["who"]),
   LimitSpace: record<CommandOf<"LimitSpace">>(

@@ -32,6 +32,7 @@ describe("the faults of a cluster", () => {
     expect(clusterFaults(view, NOW)).toEqual([
       {
         key: "down",
+        logs: ["c3"],
         state: "warn",
         title: "1 coordinator down: c3",
         what: `Not heard from since ${clock}. The cluster works, and tolerates no further loss.`,

@@ -6,6 +6,7 @@
  */
 import { type CoordinatorStatus, limits } from "@triad/protocol";
 import type { ClusterKnowledge } from "../leader/cluster-status/cluster-knowledge.ts";
+import { HistoryKeeper } from "../leader/cluster-status/history-keeper.ts";
 import type { LevelKeeper } from "../leader/cluster-status/level-keeper.ts";
 import type { Replica } from "../leader/replica.ts";
 import { divergedState } from "../log/disk/diverged.ts";
@@ -22,7 +23,7 @@ const LAST_STATUS_MS = 10;
 export interface HeartbeatPorts {
   readonly status: () => CoordinatorStatus;
   readonly publish: (status: CoordinatorStatus) => void;
-  /** Updates the gauges. */
+  /** Updates the gauges and the history. */
   readonly note: (status: CoordinatorStatus) => void;
   readonly knowledge: Pick<ClusterKnowledge, "newDifferences" | "divergesFromMajority">;
   readonly levels: Pick<LevelKeeper, "pass">;
@@ -66,6 +67,7 @@ export function startHeartbeat(
   status: () => CoordinatorStatus,
   levels: LevelKeeper,
 ): () => void {
+  const history = new HistoryKeeper({ state: store, replica, view: () => knowledge.view() });
   return runHeartbeat({
     ...{ status, knowledge, levels, onFatal },
     seek: () => seek(driver.status().leader !== NONE, clock.monotonicMs()),
@@ -75,6 +77,7 @@ export function startHeartbeat(
       metrics.raftTerm.set(term);
       metrics.agentStateBytes.set(tripleBytes(store));
       noteLog(metrics, dataDir.log);
+      history.pass().catch(onFatal);
     },
     checkpoints: () => replica.checkpoints,
     differed: (count) => metrics.stateDifferences.inc(count),

@@ -6,22 +6,28 @@ import {
   type AcceptedTask,
   type AgentList,
   type AgentView,
+  type ChangedTask,
   type ClusterView,
   type ConversationView,
   type ExplainView,
+  type HistoryEntry,
   type Json,
+  type QuestionList,
   type ScheduleView,
+  type TaskChange,
   type TaskListView,
   type TaskView,
   type TimelineView,
   TriadError,
+  type UsageReport,
   type VersionView,
 } from "@triad/protocol";
-import type { AgentQuery, ExplainRequest, TaskListQuery } from "../../src/api/reads/api.ts";
+import type { AgentQuery, ExplainRequest, QuestionQuery, TaskListQuery } from "../../src/api/reads/api.ts";
 import type { ReadApi } from "../../src/api/reads/reads.ts";
 import type { AskedEffect, PersonAnswer, ScheduleRequest, SubmitRequest } from "../../src/api/requests/api.ts";
 import type { CommandApi } from "../../src/api/requests/commands.ts";
 import type { TaskStreamEvent } from "../../src/api/views/task-event-view.ts";
+import { NO_SUMS } from "../../src/rules/state/tallies.ts";
 
 const PARTS = { time: -0.1, cost: 0, affinity: 0.2, quality: 0.8, incumbent: 0 };
 const AT = "2026-01-02T03:04:05.000Z";
@@ -170,6 +176,22 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   async tasks(query: TaskListQuery): Promise<TaskListView> {
     this.queries.push(query);
     return this.list;
+  }
+
+  async questions(_query: QuestionQuery): Promise<QuestionList> {
+    return { questions: [], total: 0, agents: [] };
+  }
+
+  async usage(): Promise<UsageReport> {
+    return { total: NO_SUMS, days: [], agents: [], models: [] };
+  }
+
+  history(): readonly HistoryEntry[] {
+    return [];
+  }
+
+  async changeTasks(change: TaskChange, ids: readonly string[]): Promise<readonly ChangedTask[]> {
+    return ids.map((task) => ({ task, status: change === "retry" ? "running" : "cancelled" }));
   }
 
   async timeline(conversation: string): Promise<TimelineView> {

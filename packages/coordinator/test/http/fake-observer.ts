@@ -1,5 +1,5 @@
 /** An ObserverApi in memory. Returns what the test sets, and records the requests. */
-import type { AgentHistoryView, LiveEventView } from "@triad/protocol";
+import type { AgentHistoryView, LiveEventView, LogView } from "@triad/protocol";
 import type { ObserverApi } from "../../src/api/reads/observer.ts";
 
 export class FakeObserver implements ObserverApi {
@@ -17,6 +17,10 @@ export class FakeObserver implements ObserverApi {
 
   agentHistory(agent: string): AgentHistoryView {
     return { agent, points: [], steps: [] };
+  }
+
+  async log(id: string): Promise<LogView> {
+    return { file: `${id}.log`, lines: [] };
   }
 
   async *live(signal: AbortSignal): AsyncGenerator<LiveEventView> {

@@ -97,7 +97,7 @@ describe("the Idempotency-Key header", () => {
   test("is documented in /openapi.json for every body that has a key", async () => {
     const { paths } = (await h.server.inject("/openapi.json")).json() as { paths: Record<string, Record<string, object>> };
     const posts = Object.entries(paths).filter(([, { post: operation }]) => JSON.stringify(operation ?? {}).includes("idempotencyKey"));
-    expect(posts.length).toBe(4);
+    expect(posts.length).toBe(5);
     for (const [path, { post: operation }] of posts)
       expect([path, (operation as { parameters: { name: string; in: string }[] }).parameters]).toEqual([
         path,

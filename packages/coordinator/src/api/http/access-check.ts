@@ -76,3 +76,8 @@ export function idOf({ space }: Caller, name: string): string {
 export function inSpaceOf<T extends { readonly conversation?: string }>(caller: Caller, body: T): T {
   return body.conversation === undefined ? body : { ...body, conversation: idOf(caller, body.conversation) };
 }
+
+/** A caller of a space lists only what is in it. */
+export function onlyOwn<T extends { readonly space?: string }>({ space }: Caller, filter: T): T {
+  return space === "" ? filter : { ...filter, space };
+}

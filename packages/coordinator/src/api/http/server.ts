@@ -49,6 +49,7 @@ import { registerMemberRoutes } from "./routes/member-routes.ts";
 import { registerLiveRoute, registerObserverRoutes } from "./routes/observer-routes.ts";
 import { registerOperationsRoutes } from "./routes/operations-routes.ts";
 import { type PageOptions, registerPageRoutes } from "./routes/page-routes.ts";
+import { registerReportRoutes } from "./routes/report-routes.ts";
 import { registerScheduleRoutes } from "./routes/schedule-routes.ts";
 import { registerSignInRoute } from "./routes/sign-in-route.ts";
 import { registerTaskEventRoutes } from "./routes/task-event-routes.ts";
@@ -118,6 +119,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     };
     registerTaskEventRoutes(scope, reads, held, streaming);
     registerObserverRoutes(scope, reads, observer, large);
+    registerReportRoutes(scope, reads, observer, large);
     registerLiveRoute(scope, observer, held, streaming);
     registerScheduleRoutes(scope, commands, reads);
     registerVersionRoutes(scope, commands, reads);

@@ -1,9 +1,12 @@
 /** What people and programs ask about the state, once the HTTP server has parsed it. */
 import type { Requirements } from "@triad/protocol";
 import type { z } from "zod";
+import type { questionFilter, usageFilter } from "../http/shapes/reports.ts";
 import type { taskFilter } from "../http/shapes/requests.ts";
 
 export type TaskListQuery = z.output<typeof taskFilter>;
+export type QuestionQuery = z.output<typeof questionFilter>;
+export type UsageQuery = z.output<typeof usageFilter>;
 
 /** Selects agents in the order of their declaration: the first `limit` whose names contain `like`. */
 export interface AgentQuery {

@@ -31,6 +31,11 @@ type Summary = Extract<LiveEventView, { event: "overview" }> | SpaceEventView;
 /** What a page gets. */
 export type LiveEvent = LiveEventView | SpaceEventView;
 
+interface Greeting {
+  readonly data: Hello;
+  readonly first: Summary | undefined;
+}
+
 export interface LiveFeedPorts {
   readonly schedule: (delayMs: number, run: () => void) => () => void;
   readonly rowOf: (task: string) => TaskRow | undefined;
@@ -60,17 +65,20 @@ export class LiveFeed {
 
   /**
    * @param space the only space that the page may see; empty for the whole cluster
+   * @param isBrief the page reads the questions elsewhere, and does not wait for the next second
    * @throws TriadError TRIAD_OVERLOADED if there are VIEWERS_MAX viewers
    */
-  look(signal: AbortSignal, space = ""): AsyncIterable<LiveEvent> {
+  look(signal: AbortSignal, space = "", isBrief = false): AsyncIterable<LiveEvent> {
     const audience = this.audiences.get(space) ?? { viewers: new Set(), changed: new Set(), more: false };
     if (audience.viewers.size >= VIEWERS_MAX)
       throw new TriadError("TRIAD_OVERLOADED", "Too many web pages are connected to this coordinator. Repeat the request later.");
-    const hello = async (): Promise<Hello> => {
+    const hello = async (): Promise<Greeting> => {
       const all = await this.ports.hello();
-      return space === "" ? all : { ...all, samples: [] }; // Follows L1.
+      const last = all.samples.at(-1);
+      const first = isBrief && last !== undefined && last.restored !== true ? this.summary(space, last) : undefined;
+      return { data: space === "" ? all : { ...all, samples: [] }, first }; // Follows L1.
     };
-    const viewer: Viewer = new Viewer(hello, signal, () => {
+    const viewer: Viewer = new Viewer(hello, isBrief, signal, () => {
       audience.viewers.delete(viewer);
       if (audience.viewers.size === 0) this.audiences.delete(space);
     });
@@ -78,6 +86,12 @@ export class LiveFeed {
     audience.viewers.add(viewer);
     this.audiences.set(space, audience);
     return viewer;
+  }
+
+  private summary(space: string, sample: Sample): Summary | undefined {
+    if (space === "") return { event: "overview", data: this.ports.overview(sample) };
+    const [data] = this.ports.spaces([space], sample.at);
+    return data && { event: "space", data };
   }
 
   sampled(sample: Sample): void {
@@ -135,18 +149,20 @@ function show({ viewers }: Audience, event: Summary): void {
 /** One open page. Holds the newest event of each kind that it has not read yet. */
 class Viewer implements AsyncIterableIterator<LiveEvent> {
   private readonly signal: AbortSignal;
+  private readonly isBrief: boolean;
   private readonly left: () => void;
   private readonly onAbort = (): void => this.finish();
   private readonly rows = new Map<string, TaskRow>();
-  private hello: (() => Promise<Hello>) | undefined;
+  private hello: (() => Promise<Greeting>) | undefined;
   private latest: Summary | undefined;
   private more = false;
   private ended = false;
   private wake: (() => void) | undefined;
 
-  constructor(hello: () => Promise<Hello>, signal: AbortSignal, left: () => void) {
+  constructor(hello: () => Promise<Greeting>, isBrief: boolean, signal: AbortSignal, left: () => void) {
     this.hello = hello;
     this.signal = signal;
+    this.isBrief = isBrief;
     this.left = left;
     this.ended = signal.aborted;
     signal.addEventListener("abort", this.onAbort, { once: true });
@@ -193,8 +209,8 @@ class Viewer implements AsyncIterableIterator<LiveEvent> {
   }
 
   /** Whatever was collected before is in `data` already. */
-  private greet(data: Hello): IteratorResult<LiveEvent> {
-    this.latest = undefined;
+  private greet({ data, first }: Greeting): IteratorResult<LiveEvent> {
+    this.latest = first;
     return this.ended ? { done: true, value: undefined } : { done: false, value: { event: "hello", data } };
   }
 
@@ -213,7 +229,7 @@ class Viewer implements AsyncIterableIterator<LiveEvent> {
     }
     if (latest === undefined) return undefined;
     this.latest = undefined;
-    return latest;
+    return this.isBrief ? ({ ...latest, data: { ...latest.data, parked: [] } } as Summary) : latest;
   }
 
   private wakeUp(): void {

@@ -3,6 +3,7 @@ import {
   type AgentHistoryView,
   type ClusterView,
   type HealthView,
+  type LogView,
   type SpaceOverview,
   spaceOf,
   type TaskRow,
@@ -15,6 +16,7 @@ import type { StepRecord } from "../../rules/state/records.ts";
 import { taskRow } from "../views/task-row.ts";
 import { AgentHistory } from "./agent-history.ts";
 import { type LiveEvent, LiveFeed } from "./live-feed.ts";
+import { logTail } from "./log-tail.ts";
 import { type OpenTasks, openTasksBy } from "./open-tasks.ts";
 import { recentEnds } from "./recent-ends.ts";
 import { SAMPLE_MS, SAMPLES_KEPT, Sampler } from "./sampler.ts";
@@ -34,7 +36,7 @@ export interface ObserverPorts {
 }
 
 /** What the HTTP server uses. */
-export type ObserverApi = Pick<Observer, "agentHistory" | "live">;
+export type ObserverApi = Pick<Observer, "agentHistory" | "live" | "log">;
 
 export class Observer {
   private readonly ports: ObserverPorts;
@@ -96,9 +98,13 @@ export class Observer {
     return this.agents.view(agent);
   }
 
+  log(id: string): Promise<LogView> {
+    return logTail(this.ports.cluster(), this.ports.self, id);
+  }
+
   /** @throws TriadError TRIAD_OVERLOADED if there are too many viewers already */
-  live(signal: AbortSignal, space = ""): AsyncIterable<LiveEvent> {
-    return this.feed.look(signal, space);
+  live(signal: AbortSignal, space = "", isBrief = false): AsyncIterable<LiveEvent> {
+    return this.feed.look(signal, space, isBrief);
   }
 
   private applied({ events, at, restored }: AppliedNotice): void {

@@ -8,7 +8,9 @@ import {
   type ClusterView,
   type ConversationView,
   type ExplainView,
+  type HistoryEntry,
   type OpenStepView,
+  type QuestionList,
   type Requirements,
   type ScheduleView,
   type StepDetailView,
@@ -18,8 +20,10 @@ import {
   type TaskView,
   type TimelineView,
   TriadError,
+  type UsageReport,
   type VersionView,
 } from "@triad/protocol";
+import { iso } from "../../iso-time.ts";
 import type { ClusterKnowledge } from "../../leader/cluster-status/cluster-knowledge.ts";
 import type { LevelKeeper } from "../../leader/cluster-status/level-keeper.ts";
 import type { Replica } from "../../leader/replica.ts";
@@ -27,8 +31,10 @@ import { InputEmbedder } from "../../leader/router/input-embedder.ts";
 import { acknowledgedIndex } from "../../log/driver/acknowledged-index.ts";
 import type { RaftDriver } from "../../log/driver/raft-driver.ts";
 import type { Clock, HistoryReader, Messenger, Sha256 } from "../../ports.ts";
+import { needsLevel } from "../../rules/released/older-levels.ts";
 import { keys } from "../../rules/state/keys.ts";
 import type { AgentRecord, ScheduleRecord, StepRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { HistoryEntryRecord } from "../../rules/state/report-records.ts";
 import { unknownSkills } from "../../rules/state/unknown-skills.ts";
 import { EarlyEvents } from "../streams/early-events.ts";
 import { TaskStream } from "../streams/task-stream.ts";
@@ -40,9 +46,11 @@ import { scheduleView } from "../views/schedule-view.ts";
 import type { TaskStreamEvent } from "../views/task-event-view.ts";
 import { stepsOf, taskView } from "../views/task-view.ts";
 import { stepDetailView, timelineView } from "../views/timeline.ts";
+import { usageReport } from "../views/usage-report.ts";
 import { versionViews } from "../views/version-view.ts";
 import { withWholeTexts } from "../views/whole-texts.ts";
-import type { AgentQuery, ExplainRequest, TaskListQuery } from "./api.ts";
+import type { AgentQuery, ExplainRequest, QuestionQuery, TaskListQuery, UsageQuery } from "./api.ts";
+import { Inbox } from "./inbox.ts";
 import { TaskList } from "./task-list.ts";
 
 export interface ReadParts {
@@ -58,12 +66,15 @@ export interface ReadParts {
   readonly readBody: (body: StoredBody) => Promise<string>;
 }
 
+const HISTORY_SHOWN = 200;
+
 /** What the HTTP server uses. Every refusal is a TriadError. */
 export type ReadApi = Pick<Reads, keyof Reads>;
 
 export class Reads {
   private readonly parts: ReadParts;
   private readonly list: TaskList;
+  private readonly inbox: Inbox;
   private readonly waiters: TaskWaiters;
   private readonly early: EarlyEvents;
   private readonly embedder: InputEmbedder;
@@ -72,6 +83,7 @@ export class Reads {
     const { state, replica, clock, messenger } = parts;
     this.parts = parts;
     this.list = new TaskList(state, replica.index);
+    this.inbox = new Inbox(state, replica.index);
     this.waiters = new TaskWaiters(clock, (listener) => replica.onApplied(listener));
     this.early = new EarlyEvents(clock, messenger);
     this.embedder = new InputEmbedder(state);
@@ -125,6 +137,24 @@ export class Reads {
 
   tasks(query: TaskListQuery): Promise<TaskListView> {
     return this.list.page(query);
+  }
+
+  questions(query: QuestionQuery): Promise<QuestionList> {
+    return this.inbox.page(query);
+  }
+
+  usage(query: UsageQuery): Promise<UsageReport> {
+    const { state, clock, replica } = this.parts;
+    needsLevel(2, replica.level, "Costs and errors are summed");
+    return usageReport(state, query, clock.wallMs());
+  }
+
+  /** The newest entry first. */
+  history(before?: number): readonly HistoryEntry[] {
+    const { state, replica } = this.parts;
+    needsLevel(2, replica.level, "The history is kept");
+    const entries = state.last(keys.historyEntries, HISTORY_SHOWN, before === undefined ? undefined : keys.historyEntry(before));
+    return ([...entries.values()] as HistoryEntryRecord[]).map((entry) => ({ ...entry, at: iso(entry.at) }));
   }
 
   async timeline(conversation: string): Promise<TimelineView> {

@@ -6,21 +6,35 @@
  *   continues after the last task examined.
  * - A task that ends while somebody pages through the list may be missed, but never appears twice. The live stream reports it.
  */
-import { hasLabels, isId, type Json, spaceOf, type TaskListView, type TaskRow, type TaskStatus, TriadError } from "@triad/protocol";
+import {
+  type Body,
+  hasLabels,
+  isId,
+  type Json,
+  labelsOf,
+  spaceOf,
+  type TaskListView,
+  type TaskRow,
+  type TaskStatus,
+  TriadError,
+  textOf,
+  textSearch,
+} from "@triad/protocol";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { HistoryReader } from "../../ports.ts";
 import { keys } from "../../rules/state/keys.ts";
 import type { DueRecord, TaskRecord } from "../../rules/state/records.ts";
 import { nextIteration, Pace } from "../views/pace.ts";
 import { taskRow } from "../views/task-row.ts";
+import { waitingOf } from "../views/task-summary.ts";
 import type { TaskListQuery } from "./api.ts";
 
 /** Per page. This takes a few tens of milliseconds on a slow machine. */
 const RECORDS_LOOKED_AT = 2_000;
 /** Ended tasks read at a time. */
 const DUES_READ = 100;
-/** `q` is searched in this many UTF-16 units of the input, the answer and each fact. */
-const SEARCHED_LENGTH = 2_048;
+/** Text searched per page, in UTF-16 units. */
+const LENGTH_LOOKED_AT = 16 * 1024 * 1024;
 /** `q` is searched in the facts of this many latest steps. */
 const STEPS_SEARCHED = 4;
 
@@ -46,6 +60,11 @@ export function newerFirst(a: TaskRecord, b: TaskRecord): number {
 
 const isBehind = (task: TaskRecord, { at, id }: Cursor): boolean => task.openedAt < at || (task.openedAt === at && task.id < id);
 
+/** How much text a page has searched. */
+interface Searched {
+  length: number;
+}
+
 interface Candidate {
   readonly task: TaskRecord | undefined;
   readonly cursor: Cursor;
@@ -64,19 +83,21 @@ export class TaskList {
 
   async page(query: TaskListQuery): Promise<TaskListView> {
     const after = query.after === undefined ? undefined : parseCursor(query.after);
-    const matches = matcherOf(this.history, query);
+    const searched: Searched = { length: 0 };
+    const matches = matcherOf(this.history, query, searched);
     const rows: TaskRow[] = [];
     let looked = 0;
     let last: Cursor | undefined;
     const pace = new Pace();
     for await (const { task, cursor } of this.candidates(query, after)) {
-      if (rows.length >= query.limit || looked >= this.lookedAtMax) return { tasks: rows, ...(last && { next: cursorText(last) }) };
+      if (rows.length >= query.limit || looked >= this.lookedAtMax || searched.length >= LENGTH_LOOKED_AT)
+        return { tasks: rows, ...(last && { next: cursorText(last), examined: looked }) };
       looked++;
-      if (pace.took()) await pace.rest();
       last = cursor;
-      if (task === undefined) continue;
-      const row = matches(task);
+      const before = searched.length;
+      const row = task && matches(task);
       if (row !== undefined) rows.push(row);
+      if (pace.took(searched.length - before)) await pace.rest();
     }
     return { tasks: rows };
   }
@@ -126,13 +147,10 @@ export class TaskList {
 /** Returns a function that gives the row of a matching task and undefined for any other. */
 function matcherOf(
   history: HistoryReader,
-  { status, agent, q, space = "", from = 0, to = Infinity, ...labels }: TaskListQuery,
+  { status, agent, q = "", space = "", from = 0, to = Infinity, ...labels }: TaskListQuery,
+  searched: Searched,
 ): (task: TaskRecord) => TaskRow | undefined {
-  const needle = q?.toLowerCase() ?? "";
-  const says = (task: TaskRecord): boolean => {
-    for (const text of textsOf(history, task)) if (text.toLowerCase().includes(needle)) return true;
-    return false;
-  };
+  const finds = textSearch(q);
   return (task) => {
     // `running` includes queued tasks, because the first release had no separate status for them.
     const fits = (wanted: TaskStatus): boolean =>
@@ -141,30 +159,35 @@ function matcherOf(
     if (space !== "" && spaceOf(task.id) !== space) return undefined;
     if (task.openedAt < from || task.openedAt > to) return undefined;
     if (!hasLabels(task, labels)) return undefined;
-    if (needle !== "" && !says(task)) return undefined;
+    if (q !== "" && !finds(`${task.id}\n${task.conversation}`, measured(textsOf(history, task), searched))) return undefined;
     const row = taskRow(history, task);
     return agent === undefined || row.firstAgent === agent || row.lastAgent === agent ? row : undefined;
   };
 }
 
 /** The texts to search, cheapest to read first. */
-function* textsOf(history: HistoryReader, { id, conversation, error, output, steps }: TaskRecord): Generator<string> {
-  yield `${id}\n${conversation}\n${error?.code ?? ""}\n${error?.message ?? ""}`;
-  if (output !== null) yield (typeof output === "string" ? output : output.head).slice(0, SEARCHED_LENGTH);
+function* textsOf(history: HistoryReader, task: TaskRecord): Generator<string> {
+  const { id, error, output, steps } = task;
+  yield [error?.code, error?.message, ...Object.values(labelsOf(task)), output === null ? "" : headOf(output)].join("\n");
   const asked = history.input(id);
-  if (asked !== undefined) yield `${asked.input.slice(0, SEARCHED_LENGTH)}\n${factsText(asked.facts)}`;
+  if (asked !== undefined) yield `${asked.input}\n${factsText(asked.facts)}`;
+  if (task.status === "waiting") for (const { question = "" } of waitingOf(history, task)) yield question;
   for (let n = steps; n > Math.max(0, steps - STEPS_SEARCHED); n--) {
     const step = history.step(id, n);
     if (step !== undefined) yield factsText(step.facts);
   }
 }
 
-/** Uses only the beginning of large facts. */
-function factsText(facts: Readonly<Record<string, Json>>): string {
-  const parts: string[] = [];
-  for (const [name, value] of Object.entries(facts)) {
-    const text = typeof value === "string" ? value : JSON.stringify(value);
-    parts.push(name, text.slice(0, SEARCHED_LENGTH));
+const headOf = (body: Body): string => (typeof body === "string" ? body : body.head);
+
+const factsText = (facts: Readonly<Record<string, Json>>): string =>
+  Object.entries(facts)
+    .map(([name, value]) => `${name}\n${textOf(value)}`)
+    .join("\n");
+
+function* measured(texts: Iterable<string>, searched: Searched): Generator<string> {
+  for (const text of texts) {
+    searched.length += text.length;
+    yield text;
   }
-  return parts.join("\n");
 }

@@ -3,6 +3,7 @@
  */
 import {
   type AcceptedTask,
+  type ChangedTask,
   type Command,
   type CommandResult,
   encodeCanonical,
@@ -15,6 +16,7 @@ import {
   type RequestSender,
   type ScheduleView,
   spaceOf,
+  type TaskChange,
   type TaskView,
   TriadError,
   type VersionView,
@@ -104,8 +106,7 @@ export class Commands {
   }
 
   async cancel(id: string, who: string): Promise<TaskView> {
-    const error = { code: "TRIAD_CANCELLED", message: isNamed(who) ? `${who} cancelled the task` : "the task was cancelled" };
-    await this.write({ type: "EndTask", task: id, status: "cancelled", error, who, assign: [] });
+    await this.write(cancellation(id, who));
     // The task ends once its work is undone. Whoever cancelled it need not wait for that.
     return this.parts.reads.taskWhenEnded(id, UNDONE_SOON_MS, new AbortController().signal);
   }
@@ -135,6 +136,21 @@ export class Commands {
     needsLevel(1, this.parts.replica.level, "Tasks can be retried");
     await this.write({ type: "RetryTask", task: id, request, who, assign: [] });
     return this.parts.reads.task(id);
+  }
+
+  /** A task that can't be changed does not hinder the others. Rejects if the cluster is busy or has no leader; the same call can then be repeated. */
+  changeTasks(change: TaskChange, ids: readonly string[], request: string, who: string): Promise<readonly ChangedTask[]> {
+    if (change === "retry") needsLevel(1, this.parts.replica.level, "Tasks can be retried");
+    const changed = async (task: string): Promise<ChangedTask> => {
+      try {
+        await this.write(change === "retry" ? { type: "RetryTask", task, request, who, assign: [] } : cancellation(task, who));
+        return { task, status: this.parts.reads.found(task).status };
+      } catch (error) {
+        if (!(error instanceof TriadError) || (error.retryable && error.code !== "TRIAD_SPACE_LIMIT")) throw error;
+        return { task, error: { code: error.code, message: error.message } };
+      }
+    };
+    return Promise.all(ids.map(changed));
   }
 
   /** Returns once everything is removed, or after some seconds if there is much. */
@@ -203,6 +219,11 @@ export class Commands {
 }
 
 const isNamed = (who: string): boolean => who !== OWNER && who !== UNCHECKED;
+
+function cancellation(task: string, who: string): Command {
+  const error = { code: "TRIAD_CANCELLED", message: isNamed(who) ? `${who} cancelled the task` : "the task was cancelled" };
+  return { type: "EndTask", task, status: "cancelled", error, who, assign: [] };
+}
 
 /** Returns the result if the command took effect, now or earlier. Otherwise throws the corresponding error. */
 function accepted(result: CommandResult): CommandResult {

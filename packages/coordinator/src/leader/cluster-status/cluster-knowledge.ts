@@ -178,7 +178,7 @@ export class ClusterKnowledge {
   private workers(): ClusterView["workers"] {
     const tx = this.ports.state;
     const agents = tx.team()?.agents.length ?? 0;
-    return tx.workers().map(({ id, pid, state, threads, http, version }) => ({
+    return tx.workers().map(({ id, pid, state, threads, http, version, down }) => ({
       id,
       pid,
       state,
@@ -187,6 +187,7 @@ export class ClusterKnowledge {
       inFlight: this.ports.index.heldBy(id).size,
       http,
       ...(version === undefined ? {} : { version }),
+      ...(down === undefined ? {} : { downSince: iso(down.at), lost: down.isLost }),
     }));
   }
 

@@ -4,7 +4,7 @@
  */
 import { createRequire } from "node:module";
 import { createContext, Script } from "node:vm";
-import { type AnswerRules, isFactValue, type Json, limits, TriadError } from "@triad/protocol";
+import { type AnswerRules, changedArguments, isFactValue, type Json, limits, TriadError } from "@triad/protocol";
 import type { ErrorObject, ValidateFunction } from "ajv";
 import { iso } from "../../iso-time.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
@@ -26,7 +26,9 @@ export function checkAnswer(rules: AnswerRules, value: string): void {
   if (refusal !== undefined) throw refusal;
 }
 
-function refusalOf({ choices, schema }: AnswerRules, answer: Json): TriadError | undefined {
+function refusalOf({ choices, schema, tool }: AnswerRules, answer: Json): TriadError | undefined {
+  const changed = changedArguments(answer);
+  if (tool !== undefined && changed !== undefined) return refusalOf({ schema: tool.schema }, changed);
   if (choices !== undefined && !choices.some((choice) => choice === answer)) {
     const allowed = choices.map((choice) => JSON.stringify(choice)).join(", ");
     return new TriadError("TRIAD_ANSWER_INVALID", `the answer must be one of: ${allowed}`, { choices });

@@ -9,11 +9,15 @@ export const questionId = ({ startedAt = 0, round }: EffectRecord): string => `$
 export function waitingView(step: number, { member, agent }: Member, effect: EffectRecord): WaitingView {
   const { n, name, question, answer, until, input } = effect;
   const schema = answer?.schema === undefined ? undefined : schemaOf(answer.schema);
+  const tool = answer?.tool;
   return {
     ...{ n, questionId: questionId(effect), name, step, member, agent: agent ?? "" },
     ...(question === null ? {} : { question }),
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
+    ...(tool === undefined
+      ? {}
+      : { tool: { name: tool.name, arguments: schemaOf(tool.arguments) ?? null, schema: schemaOf(tool.schema) ?? {} } }),
     ...(until === undefined ? {} : { until: iso(until) }),
     // The input of a question is the question itself.
     ...(question !== null || input === undefined ? {} : { input }),

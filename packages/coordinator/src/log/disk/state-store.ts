@@ -40,6 +40,7 @@ const CACHED_KINDS = new Set([
   "key",
   "fact",
   "staged",
+  "tally",
 ]);
 /** Kinds that every step asks for although most states have no such record. If there is none, no lookup is needed. */
 const RARE_KINDS: ReadonlySet<string> = new Set(["journal", "config"]);

@@ -11,6 +11,7 @@ import { noteDeed } from "./deeds.ts";
 import { effectDone, effectIntended, effectResolved } from "./effects.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
 import { forgetConversation } from "./forget.ts";
+import { noteCluster, noteHistory } from "./history.ts";
 import { keys } from "./keys.ts";
 import { learnQuality } from "./learning.ts";
 import { noteNotices, noticesSent, setNoticeAddresses } from "./notices.ts";
@@ -131,6 +132,8 @@ function dispatch(app: Application, command: Command): CommandResult {
       return setNoticeAddresses(app, command);
     case "NoticesSent":
       return noticesSent(app, command);
+    case "NoteCluster":
+      return noteCluster(app, command);
     case "Tick":
       return ok;
   }
@@ -170,6 +173,8 @@ function setConfig(app: Application, command: SetConfig): CommandResult {
   if (command.experiment === true && before.experiment !== true && app.tx.team() !== undefined) {
     return refused("TRIAD_BAD_REQUEST", "a cluster becomes an experiment's before its first team, or never");
   }
+  for (const name of ["retentionMs", "keyTtlMs"] as const)
+    if ((command[name] ?? before[name]) !== before[name]) noteHistory(app, { kind: "set", of: name, detail: String(command[name]) });
   const experiment = command.experiment ?? before.experiment;
   app.tx.put(keys.config, {
     retentionMs: command.retentionMs ?? before.retentionMs,

@@ -25,6 +25,7 @@ import { keys } from "./keys.ts";
 import type { EffectRecord, Member, TaskRecord } from "./records.ts";
 import { outcomeBytes, type Result, writeResult } from "./results.ts";
 import { isOwned, type Owned, owned } from "./steps.ts";
+import { tallyCall } from "./tallies.ts";
 import { added, NO_USAGE } from "./usage.ts";
 
 /** Returns the member that may write here. A finished step accepts no more effects from any fence. */
@@ -229,6 +230,7 @@ export function effectDone(app: Application, command: EffectDone): CommandResult
   const seq = command.seq ?? nextSeq(app.tx, command, seqOfOwn(found.member.start));
   const error = record(app, command, { ...before, seq, ...(at === undefined ? {} : { at }) }, outcome);
   if (error !== undefined) return error;
+  tallyCall(app, found.member, before, command);
   if (command.usage !== undefined) {
     const journal = journalOf(app.tx, command);
     putJournal(app, command, { ...journal, usage: added(journal.usage ?? NO_USAGE, command.usage) });

@@ -64,6 +64,14 @@ export const keys = {
   deeds: "deeds",
   deed: (n: number): string => `deed/${padded(n)}`,
   allDeeds: "deed/",
+  history: "history",
+  historyEntry: (n: number): string => `happened/${padded(n)}`,
+  historyEntries: "happened/",
+  tallies: "tallies",
+  /** Without a second slash, so that all of them can be listed together. */
+  tally: (day: number, space: string, agent: string, model: string): string =>
+    `tally/${padded(day)} ${space} ${agent} ${model === "" ? "" : model.replaceAll("/", " ")}`,
+  allTallies: "tally/",
   /** Absent if nobody is to be notified. */
   notices: "notices",
   notice: (n: number): string => `notice/${padded(n)}`,

@@ -27,14 +27,17 @@ import type { AccessKeyRecord, DeedRecord, DeedsRecord, SpaceRecord } from "./ac
 import type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
 import type { MembersRecord } from "./members.ts";
 import type { NoticeRecords } from "./notice-records.ts";
+import type { ReportRecords } from "./report-records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
 import type { TaskEventPage, TaskEventRecord } from "./task-events.ts";
 import type { RolloutRecord, VersionAgentRecord, VersionFigures, VersionRecord } from "./version-records.ts";
+import type { WorkerRecord } from "./worker-records.ts";
 
 export type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
 export type { ScheduleRecord } from "./schedule-records.ts";
 export type { RolloutRecord, VersionFigures } from "./version-records.ts";
+export type { WorkerRecord } from "./worker-records.ts";
 export type { TaskEventRecord };
 
 export interface MetaRecord {
@@ -93,19 +96,6 @@ export interface AgentRecord {
   readonly failures?: number;
   /** Statistics of its last versions, newest last. From level 1 on. */
   readonly versions?: readonly VersionFigures[];
-}
-
-export interface WorkerRecord {
-  readonly id: string;
-  readonly bootId: string;
-  readonly token: number;
-  readonly digest: string;
-  readonly pid: number;
-  readonly threads: number;
-  readonly http: string;
-  readonly state: "up" | "draining" | "down";
-  /** The version of the team that it runs. From level 1 on. */
-  readonly version?: string;
 }
 
 /** One agent's part in a step, until the step is committed. */
@@ -376,6 +366,7 @@ export type StateRecord =
   | DeedRecord
   | DeedsRecord
   | NoticeRecords
+  | ReportRecords
   | DueRecord;
 
 export const INITIAL_META: MetaRecord = {

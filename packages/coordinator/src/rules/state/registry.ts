@@ -12,6 +12,7 @@ import {
 } from "@triad/protocol";
 import { resolveAlpha } from "../transition/team-weights.ts";
 import { type Application, ok, refused } from "./application.ts";
+import { noteHistory } from "./history.ts";
 import { openTasks } from "./install-team.ts";
 import { keys } from "./keys.ts";
 import type { WorkerRecord } from "./records.ts";
@@ -129,6 +130,8 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     state: "up",
     ...(command.version === undefined ? {} : { version }),
   });
+  if (before !== undefined && before.state !== "down") noteHistory(app, { kind: "workerLost", of: id });
+  noteHistory(app, { kind: "workerUp", of: id });
   if (replaced !== undefined) replacedBy(app, replaced, version);
   followWorkers(app);
   app.emit({ kind: "worker", worker: id });
@@ -160,7 +163,9 @@ export function drainWorker(app: Application, command: DrainWorker): CommandResu
 export function workerLost(app: Application, command: WorkerLost): CommandResult {
   const worker: WorkerRecord | undefined = app.tx.worker(command.worker);
   if (worker === undefined || worker.token !== command.token || worker.state === "down") return { outcome: "duplicate" };
-  app.tx.put(keys.worker(worker.id), { ...worker, state: "down" });
+  const isLost = command.reason === "silent";
+  app.tx.put(keys.worker(worker.id), { ...worker, state: "down", down: { at: app.at, isLost } });
+  noteHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
   app.emit({ kind: "worker", worker: worker.id });
   followWorkers(app);
   loseAll(app, worker.id, -1);

@@ -19,6 +19,7 @@ import { isNews, journalOf, type Place, putJournal } from "./journal.ts";
 import { keys } from "./keys.ts";
 import { learnFailed } from "./learning.ts";
 import type { Member, OpenStep, PartialRecord, TaskRecord } from "./records.ts";
+import { tallyFailure, tallyStep } from "./tallies.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { NO_USAGE } from "./usage.ts";
 import { versionOfWorker } from "./version-choice.ts";
@@ -94,6 +95,7 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
   const joined = task.step.joins === true ? joinedAnswer(app, task, partial) : undefined;
   if (joined !== undefined && "code" in joined) return invalid(joined);
   app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "committed", serviceMs: command.serviceMs });
+  tallyStep(app, member, command);
   if (!isEnsembleStep(task)) {
     const verdict = joined === undefined ? {} : { verdict: joined.verdict };
     const closing = { picks: command.assign, missing: [], members: null, others: NO_USAGE, ...verdict };
@@ -112,6 +114,7 @@ export function stepFailed(app: Application, command: StepFailed): CommandResult
   const { task, member } = found;
   const name = member.agent ?? "";
   app.emit({ kind: "attempt", agent: name, outcome: "failed", serviceMs: 0 });
+  tallyFailure(app, member, task.id);
   const version = versionOfWorker(app.tx, member.worker);
   learnFailed(app, name, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);

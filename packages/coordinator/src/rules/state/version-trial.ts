@@ -4,6 +4,7 @@
  */
 import { limits, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { noteHistory } from "./history.ts";
 import { keys } from "./keys.ts";
 import { versionOf } from "./version-choice.ts";
 import { direct } from "./versions.ts";
@@ -34,6 +35,7 @@ export function blame(app: Application, version: string | undefined, { code, mes
     return true;
   }
   const reason = `its first ${failures} steps failed, the last one with ${code}: ${message}`.slice(0, REASON_LENGTH);
+  noteHistory(app, { kind: "rolledBack", of: version });
   direct(app, before, 1);
   const after = tx.rollout();
   if (after !== undefined) tx.put(keys.rollout, { ...after, takenBack: { version, at: app.at, reason } });

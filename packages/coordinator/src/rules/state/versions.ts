@@ -9,6 +9,7 @@
  */
 import { limits, type TeamManifest } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { noteRollout } from "./history.ts";
 import { dropExtras, type Extra, install } from "./install-team.ts";
 import { keys } from "./keys.ts";
 import type { Transaction } from "./transaction.ts";
@@ -121,6 +122,7 @@ export function direct(app: Application, id: string, share: number): boolean {
   if (rollout?.current === id) {
     const isAlone = rollout.before === undefined || !versionsWithWorkers(tx).has(rollout.before);
     tx.put(keys.rollout, { ...rollout, share: isAlone ? 1 : share, since: app.at });
+    if (tx.rollout()?.share !== rollout.share) noteRollout(app);
     app.emit({ kind: "team" });
     return true;
   }
@@ -158,6 +160,7 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
     known: kept(rollout?.known ?? [], version.id),
     ...(rollout?.takenBack === undefined || rollout.takenBack.version === version.id ? {} : { takenBack: rollout.takenBack }),
   });
+  noteRollout(app);
   install(app, version.manifest, version.digest, extrasOf(tx, version));
   app.emit({ kind: "team" });
 }
@@ -226,6 +229,7 @@ function giveUp(app: Application, { id, agents }: VersionRecord): void {
   if (rollout?.before === id) {
     const { before: _before, trial: _trial, ...rest } = rollout;
     tx.put(keys.rollout, { ...rest, share: 1 });
+    if (rest.share < 1) noteRollout(app);
   }
   const others = new Set(tx.versions().flatMap((version) => version.agents));
   dropExtras(

@@ -9,6 +9,7 @@ import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import type { ObserverApi } from "../../reads/observer.ts";
 import type { ReadApi } from "../../reads/reads.ts";
+import { onlyOwn } from "../access-check.ts";
 import { errorAnswers, jsonAnswer } from "../error-schema.ts";
 import { type EventStreamOptions, pumpEvents } from "../event-stream.ts";
 import type { HeldRequests } from "../held-requests.ts";
@@ -37,7 +38,7 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
       querystring: taskFilter,
       response: { 200: jsonAnswer("A page of the list.", taskListView), ...errorAnswers() },
     },
-    handler: ({ query, caller }) => reads.tasks(caller.space === "" ? query : { ...query, space: caller.space }),
+    handler: ({ query, caller }) => reads.tasks(onlyOwn(caller, query)),
   });
 
   routes.get("/v1/tasks/:id/steps/:n", {
@@ -95,8 +96,14 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
 /** What follows each `data:`. The name of the event stands before it. */
 const liveData = z.union([...liveEventView.options, spaceEventView].map(({ shape }) => shape.data)).meta({ id: "LiveEvent" });
 
+const liveQuery = z.object({
+  brief: z
+    .exactOptional(z.enum(["true", "false"]))
+    .describe("With true, `parked` stays empty, and the first overview comes at once. Its sample is the last one of `hello`."),
+});
+
 export function registerLiveRoute(server: FastifyInstance, observer: ObserverApi, held: HeldRequests, options: EventStreamOptions): void {
-  server.get("/v1/events", {
+  server.withTypeProvider<ZodTypeProvider>().get("/v1/events", {
     config: { right: "read", inSpaces: true },
     exposeHeadRoute: false,
     schema: {
@@ -105,6 +112,7 @@ export function registerLiveRoute(server: FastifyInstance, observer: ObserverApi
       summary: "Server-sent events of the cluster: first `hello`, then `overview` each second and `tasks` when they change.",
       description:
         "`hello` contains the last ten minutes. A slow reader misses older events, never the newest ones. Callers of a space get only its own tasks, and `space` instead of `overview`.",
+      querystring: liveQuery,
       response: {
         200: { description: "The events, until the reader disconnects.", content: { "text/event-stream": { schema: liveData } } },
         ...errorAnswers(),
@@ -113,7 +121,7 @@ export function registerLiveRoute(server: FastifyInstance, observer: ObserverApi
     handler: async (request, reply) => {
       const { signal, release } = held.hold(reply.raw);
       try {
-        const events = observer.live(signal, request.caller.space);
+        const events = observer.live(signal, request.caller.space, request.query.brief === "true");
         reply.hijack();
         const outcome = await pumpEvents(reply.raw, events, signal, options);
         if (outcome.kind === "failed") request.log.error({ err: outcome.error }, "live stream failed");

@@ -8,11 +8,12 @@ import { z } from "zod";
 import type { Metrics } from "../../metrics/metrics.ts";
 import type { ReadApi } from "../../reads/reads.ts";
 import type { CommandApi } from "../../requests/commands.ts";
-import { inSpaceOf } from "../access-check.ts";
+import { idOf, inSpaceOf } from "../access-check.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { HeldRequests } from "../held-requests.ts";
 import { keyHeadersSchema, withKeyOf } from "../key-header.ts";
 import type { LargeAnswers } from "../large-answers.ts";
+import { changedTask, taskChangesSchema } from "../shapes/reports.ts";
 import { feedbackBodySchema, idParamsSchema, submitFields, submitQuerySchema, taskQuerySchema } from "../shapes/requests.ts";
 import { acceptedTask, taskView } from "../shapes/tasks.ts";
 import { checkSubmitSize, toSubmitRequest } from "../submit-check.ts";
@@ -36,6 +37,7 @@ export function registerTaskRoutes(server: FastifyInstance, commands: CommandApi
   registerSubmit(server, commands);
   registerRead(server, reads, held, large);
   registerCancel(server, commands, large);
+  registerChanges(server, commands);
   registerFeedback(server, commands, metrics);
 }
 
@@ -116,6 +118,28 @@ function registerCancel(server: FastifyInstance, commands: CommandApi, large: La
       },
     },
     handler: async (request, reply) => large.send(reply, await commands.cancel(taskId(request.params.id), request.caller.who)),
+  });
+}
+
+function registerChanges(server: FastifyInstance, commands: CommandApi): void {
+  server.withTypeProvider<ZodTypeProvider>().post("/v1/task-changes", {
+    config: { right: "submit", inSpaces: true },
+    schema: {
+      tags,
+      operationId: "changeTasks",
+      summary: "Retry or cancel many tasks. One that can't be changed does not hinder the others.",
+      headers: keyHeadersSchema,
+      body: taskChangesSchema,
+      response: {
+        200: jsonAnswer("What became of each task.", z.object({ tasks: z.array(changedTask) })),
+        ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
+      },
+    },
+    handler: async (request) => {
+      const { change, tasks, idempotencyKey = mintId("request", randomBytes) } = withKeyOf(request, request.body);
+      const ids = tasks.map((name) => idOf(request.caller, name));
+      return { tasks: [...(await commands.changeTasks(change, ids, idempotencyKey, request.caller.who))] };
+    },
   });
 }
 

@@ -30,6 +30,7 @@ export const taskListView = z
     next: optional(z.string()).describe(
       "Pass it as `after` to get the next page. Absent on the last page. A page may be short or empty although others follow.",
     ),
+    examined: optional(whole).describe("With `next`: how many tasks were examined for this page."),
   })
   .meta({ id: "TaskList" });
 
@@ -94,7 +95,9 @@ export const effectView = z
       .enum(["running", "done", "failed", "waiting", "again"])
       .describe("`running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again."),
     attempt: whole.describe("The latest attempt that called it."),
-    input: optional(z.string()).describe("The beginning of its input, as JSON text."),
+    input: optional(z.string()).describe(
+      "The beginning of its input, as JSON text. A long input of a model call lacks the middle of its texts instead.",
+    ),
     output: optional(json).describe("Its result. With `outputBytes`: only the beginning, as text."),
     outputBytes: optional(whole),
     error: optional(taskError),

@@ -365,7 +365,9 @@ export const taskFilter = z.strictObject({
     .describe("Name of the task's first or last agent."),
   q: z
     .exactOptional(z.string().max(SEARCH_LENGTH_MAX))
-    .describe("Text in an id, the error, the latest facts, or the beginning of the input or the answer."),
+    .describe(
+      "Words in the input, the answer, the error, the user, open questions or the latest facts, or a part of an id. Case and accents do not count.",
+    ),
   from: z.exactOptional(moment).describe("Opened at this time or later, ISO 8601."),
   to: z.exactOptional(moment).describe("Opened at this time or earlier, ISO 8601."),
   ...labels,

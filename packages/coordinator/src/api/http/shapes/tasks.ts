@@ -94,6 +94,9 @@ export const waitingView = z.object({
   question: optional(z.string()),
   choices: optional(z.array(z.string())).describe("The answers to choose from."),
   schema: optional(json).describe("JSON Schema of the answer."),
+  tool: optional(z.object({ name: z.string(), arguments: json, schema: json.describe("JSON Schema of the arguments.") })).describe(
+    'The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments.',
+  ),
   until: optional(time).describe("After this time, the step goes on without an answer."),
   input: optional(z.string()).describe("For a call whose outcome is unknown: the beginning of its input, as JSON text."),
 });

@@ -130,6 +130,8 @@ export const workerView = z.object({
   inFlight: whole,
   http: z.string().describe("Address of its /metrics and /healthz. Empty if it has none."),
   version: optional(z.string().describe("Version of the team that it runs.")),
+  downSince: optional(time),
+  lost: optional(z.boolean()).describe("If it is down: whether it crashed or fell silent, instead of stopping in an orderly way."),
 });
 export const modelLineView = z.object({
   model: z.string(),

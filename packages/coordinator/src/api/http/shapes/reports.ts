@@ -1,0 +1,106 @@
+/** The shapes of what concerns many tasks or a long time: open questions, changes of many tasks, costs, the history and logs. See tasks.ts. */
+import { HISTORY_KINDS, isId, limits } from "@triad/protocol";
+import { z } from "zod";
+import { ID_RULE } from "../request-rules.ts";
+import { labels, optional, time, whole } from "./parts.ts";
+import { retryBodySchema, taskFilter } from "./requests.ts";
+import { taskError, taskStatus, usage, waitingView } from "./tasks.ts";
+
+const count = (most: number) =>
+  z
+    .string()
+    .regex(/^[1-9]\d{0,14}$/, "must be a whole number of at least 1")
+    .transform(Number)
+    .refine((value) => value <= most, `must be at most ${most}`);
+const taskId = z
+  .string()
+  .refine(isId, "must be the id of a task")
+  .meta({ ...ID_RULE, examples: ["t-1"] });
+const agent = taskFilter.shape.agent.describe("Only this agent.");
+const { space } = taskFilter.shape;
+
+/** GET /v1/questions */
+export const questionFilter = z.strictObject({
+  agent,
+  task: optional(taskId).describe("Only questions of this task, and of the tasks that it called."),
+  space,
+  limit: count(limits.QUESTIONS_LISTED_MAX).default(50).describe(`Questions per page, at most ${limits.QUESTIONS_LISTED_MAX}.`),
+  after: optional(z.string().regex(/^\d{16}\.\d{16}\.[!-~]{1,256}$/, "must be the value of `next` from the previous page")).describe(
+    "Value of `next` from the previous page.",
+  ),
+});
+export const openQuestion = z
+  .object({
+    task: z.string(),
+    conversation: z.string(),
+    input: z.string().describe("The beginning of the task's input."),
+    ...labels,
+    askedAt: time,
+    dueAt: optional(time).describe("The deadline of the question or of its task, whichever comes first."),
+    waiting: waitingView,
+  })
+  .meta({ id: "OpenQuestion" });
+export const questionList = z
+  .object({
+    questions: z.array(openQuestion).describe("The earliest deadline first. Then those without one, the oldest first."),
+    total: whole.describe("Questions on all pages."),
+    agents: z.array(z.object({ agent: z.string(), questions: whole })).describe("All agents that ask, whatever `agent` says."),
+    next: optional(z.string()).describe("Pass it as `after` to get the next page. Absent on the last page."),
+  })
+  .meta({ id: "QuestionList" });
+
+/** POST /v1/task-changes */
+export const taskChangesSchema = z.strictObject({
+  change: z.enum(["retry", "cancel"]),
+  tasks: z.array(taskId).min(1).max(limits.TASKS_CHANGED_MAX).describe(`Ids of up to ${limits.TASKS_CHANGED_MAX} tasks.`),
+  ...retryBodySchema.unwrap().unwrap().shape,
+});
+export const changedTask = z
+  .object({
+    task: z.string(),
+    status: optional(taskStatus).describe("Its status afterwards. A task that had ended before it was cancelled keeps its status."),
+    error: optional(taskError).describe("Instead of `status`: why the change was refused."),
+  })
+  .meta({ id: "ChangedTask" });
+
+/** GET /v1/usage */
+export const usageFilter = z.strictObject({
+  days: count(limits.USAGE_DAYS_MAX).default(30).describe("How many days, today included. Days are in UTC."),
+  agent,
+  model: optional(z.string().max(limits.KEY_LENGTH_MAX)).describe("Only calls of this model."),
+  space,
+});
+export const usageSums = z.object({
+  steps: whole.describe("Steps that succeeded. Each answer of an ensemble's member counts."),
+  failedAttempts: whole,
+  calls: whole.describe("Calls of models, failed ones included."),
+  failedCalls: whole,
+  ...usage.shape,
+});
+export const usageRow = z
+  .object({ name: z.string().describe("The day, the agent or the model."), ...usageSums.shape })
+  .meta({ id: "UsageRow" });
+export const usageReport = z
+  .object({
+    total: usageSums,
+    days: z.array(usageRow).describe("The newest first, without the days on which nothing happened."),
+    agents: z.array(usageRow).describe("The most expensive first."),
+    models: z.array(usageRow).describe("The most expensive first. An empty name stands for what steps reported themselves."),
+    incompleteUntil: optional(z.string()).describe("Sums up to this day have been removed to make room."),
+  })
+  .meta({ id: "UsageReport" });
+
+export const historyFilterSchema = z.strictObject({
+  before: optional(count(Number.MAX_SAFE_INTEGER)).describe("Only entries before this one."),
+});
+export const historyEntry = z
+  .object({
+    n: whole.describe("From 1, without gaps."),
+    at: time,
+    kind: z.string().describe(`One of ${HISTORY_KINDS.join(", ")}. Later versions may add kinds.`),
+    of: z.string().describe("The coordinator, worker, version or setting."),
+    detail: optional(z.string()).describe("The leader's term, the version's share in percent, or the setting's value."),
+  })
+  .meta({ id: "HistoryEntry" });
+
+export const logView = z.object({ file: z.string(), lines: z.array(z.string()).describe("The oldest first.") }).meta({ id: "Log" });

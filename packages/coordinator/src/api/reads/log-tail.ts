@@ -1,0 +1,44 @@
+/**
+ * Reads the end of a process's log. A coordinator knows its own log, and `triad up` keeps those of the other processes beside it.
+ * No path comes from a request or from another process.
+ */
+import { open } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { type ClusterView, type LogView, messageOf, TriadError } from "@triad/protocol";
+
+const TAIL_BYTES = 64 * 1024;
+
+function fileOf({ coordinators, workers }: ClusterView, self: string, id: string): string {
+  if (![...coordinators, ...workers].some((one) => one.id === id))
+    throw new TriadError("TRIAD_LOG_NOT_FOUND", "The cluster has no process with this id.");
+  const own = coordinators.find((one) => one.id === self)?.log;
+  if (own !== undefined && id === self) return own;
+  if (own !== undefined && basename(own) === `${self}.log`) return join(dirname(own), `${id}.log`);
+  throw new TriadError(
+    "TRIAD_LOG_NOT_FOUND",
+    `${self} has no file with the log of ${id}. Look where ${id} was started: its terminal, journal or container.`,
+  );
+}
+
+/** @throws TriadError TRIAD_LOG_NOT_FOUND */
+export async function logTail(cluster: ClusterView, self: string, id: string): Promise<LogView> {
+  const file = fileOf(cluster, self, id);
+  const handle = await open(file).catch((error: unknown) => {
+    throw new TriadError(
+      "TRIAD_LOG_NOT_FOUND",
+      `${self} can't read the log of ${id}, which may run on another machine: ${messageOf(error)}`,
+    );
+  });
+  try {
+    const from = Math.max(0, (await handle.stat()).size - TAIL_BYTES);
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(TAIL_BYTES), 0, TAIL_BYTES, from);
+    const lines = buffer
+      .toString("utf8", 0, bytesRead)
+      .split("\n")
+      .filter((line) => line !== "");
+    // The first line may lack its beginning.
+    return { file, lines: from > 0 && lines.length > 1 ? lines.slice(1) : lines };
+  } finally {
+    await handle.close();
+  }
+}

@@ -1,0 +1,35 @@
+/** Record types for what people ask about the past: the cluster's history, and sums of costs and errors. From level 2 on. */
+import type { HistoryKind, NoteCluster, UsageSums } from "@triad/protocol";
+
+export interface HistoryEntryRecord {
+  /** From 1, without gaps. */
+  readonly n: number;
+  readonly at: number;
+  readonly kind: HistoryKind;
+  readonly of: string;
+  readonly detail?: string;
+}
+
+export interface HistoryRecord {
+  /** The number of the last entry. */
+  readonly last: number;
+  /** What the history has said last about the coordinators. */
+  readonly seen?: NoteCluster;
+}
+
+export interface TallyRecord extends UsageSums {
+  /** Days since the epoch, in UTC. */
+  readonly day: number;
+  readonly space: string;
+  readonly agent: string;
+  /** Empty for the agent's steps themselves. */
+  readonly model: string;
+}
+
+export interface TalliesRecord {
+  readonly count: number;
+  /** The latest day of which a tally was removed. */
+  readonly removedDay?: number;
+}
+
+export type ReportRecords = HistoryEntryRecord | HistoryRecord | TallyRecord | TalliesRecord;

@@ -1,0 +1,16 @@
+/** The record type of a worker. The other record types are in records.ts. */
+
+export interface WorkerRecord {
+  readonly id: string;
+  readonly bootId: string;
+  readonly token: number;
+  readonly digest: string;
+  readonly pid: number;
+  readonly threads: number;
+  readonly http: string;
+  readonly state: "up" | "draining" | "down";
+  /** The version of the team that it runs. From level 1 on. */
+  readonly version?: string;
+  /** Log time since when it is down, and whether it went without a word. From level 2 on. */
+  readonly down?: { readonly at: number; readonly isLost: boolean };
+}

@@ -1,0 +1,18 @@
+/** Why the router chose an agent. The page and the terminal use the same words. */
+import type { RouteReason } from "./enums.ts";
+
+const REASONS: Readonly<Record<RouteReason, string>> = {
+  best: "the best score",
+  nearTie: "one of several with nearly the best score",
+  incumbent: "it was the previous agent, and no other was clearly better",
+  only: "no other agent can take it",
+  named: "it was requested by name",
+  explore: "chosen to learn how good it is",
+  ensemble: "one of several that answer together",
+  retry: "a further attempt after a failure",
+  lost: "started again after its worker was lost",
+};
+
+export function reasonInWords(reason: string): string {
+  return Object.hasOwn(REASONS, reason) ? REASONS[reason as RouteReason] : reason;
+}
