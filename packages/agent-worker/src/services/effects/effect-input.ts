@@ -2,7 +2,8 @@
 import { type Canonical, encodeCanonical, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
 import { likeOf, particularsOf, type SoughtEffect, settledLike, sketchOf } from "../../core/index.ts";
 import { sha256 } from "../../sha256.ts";
-import type { EffectCall } from "./effect-call.ts";
+import { type EffectCall, kindOf } from "./effect-call.ts";
+import { shortenedPrompt } from "./shortened-prompt.ts";
 import { valueToText } from "./stored-value.ts";
 import { type StepBegin, withoutTransient } from "./transient-values.ts";
 
@@ -12,7 +13,8 @@ export interface ReadInput {
   readonly shown: string;
 }
 
-export function readInput({ name, input, lasting: told, id, words, question }: EffectCall, begin: StepBegin): ReadInput {
+export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
+  const { name, input, lasting: told, id, words, question } = call;
   const { text, value } = jsonOf(name, input);
   const inputDigest = digestOf(value);
   const lasting = withoutTransient(told === undefined ? value : jsonOf(name, told).value, begin);
@@ -25,9 +27,10 @@ export function readInput({ name, input, lasting: told, id, words, question }: E
   });
   const digests = isIdentified ? { inputDigest: digestOf({ id }), plainDigest: inputDigest } : { inputDigest };
   const asks = question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
+  const shown = kindOf(call).operation === "chat" ? shortenedPrompt(value, text, limits.INPUT_SHOWN_BYTES_MAX) : text;
   return {
     sought: { name, ...digests, like, isWorded: words !== undefined, ...asks },
-    shown: beginningOf(text, limits.INPUT_SHOWN_BYTES_MAX),
+    shown: beginningOf(shown, limits.INPUT_SHOWN_BYTES_MAX),
   };
 }
 

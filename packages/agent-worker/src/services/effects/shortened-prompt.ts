@@ -1,0 +1,32 @@
+/**
+ * Shortens the input of a model call for the log. Its beginning alone would lose the last message, which is what people look for. So long texts and lists
+ * lose their middle instead, and the result is still JSON.
+ */
+import { type Json, utf8Length } from "@triad/protocol";
+
+const TEXT_LENGTH_MIN = 80;
+/** Lists get shorter together with the texts. */
+const LENGTH_PER_ITEM = 16;
+/** The share of the length that is left after each try. */
+const SHRINK = 0.7;
+
+function shortened(item: unknown, length: number): unknown {
+  if (typeof item === "string" && item.length > length + TEXT_LENGTH_MIN) {
+    const half = Math.floor(length / 2);
+    const [begin, end] = [item.slice(0, half).replace(/[\uD800-\uDBFF]$/, ""), item.slice(-half).replace(/^[\uDC00-\uDFFF]/, "")];
+    return `${begin}\n[… ${item.length - begin.length - end.length} characters not recorded …]\n${end}`;
+  }
+  const kept = Math.floor(length / LENGTH_PER_ITEM);
+  if (!Array.isArray(item) || item.length <= kept + 2) return item;
+  return [item[0], `[… ${item.length - kept - 1} more not recorded …]`, ...item.slice(-kept)];
+}
+
+/** @param text the input as JSON. The result is longer than `bytesMax` only if the input has very many fields. */
+export function shortenedPrompt(input: Json, text: string, bytesMax: number): string {
+  let short = text;
+  for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK) {
+    if (short.length <= bytesMax && utf8Length(short) <= bytesMax) break;
+    short = JSON.stringify(input, (_name, item: unknown) => shortened(item, length));
+  }
+  return short;
+}
