@@ -11,25 +11,27 @@ import { needsLevel1 } from "../older-levels.ts";
 import { type Checked, checkBySchema, isSchema, schemaText } from "./answer-schema.ts";
 import { askedByTool, notCalled } from "./tool-question.ts";
 
-/** @param about the tool call that the question is about */
-export async function askPerson(
-  text: string,
-  options: AskOptions,
-  journal: StepJournal,
-  level: number,
-  about: Pick<EffectCall, "toolCall"> = {},
-): Promise<unknown> {
+export async function askPerson(text: string, options: AskOptions, journal: StepJournal, level: number): Promise<unknown> {
   if (typeof text !== "string") throw invalid("the question must be a text");
-  const question = wholeCharacters(text);
   const answer = rulesOf(options);
   if (answer?.withinMs !== undefined || answer?.otherwise !== undefined || answer?.inChat === true)
     needsLevel1(level, "a question with `deadline` or `inChat`");
   const { id } = options;
-  const asked = { name: "ask", input: question, words: question, onDoubt: "ask", ...(id === undefined ? {} : { id }), ...about } as const;
+  const about = { ...(id === undefined ? {} : { id }), ...(answer === undefined ? {} : { answer }) };
+  return askUntilFits(text, about, (given) => check(given, options, answer), journal);
+}
+
+/** Returns the value that `read` makes of the first answer that it accepts. */
+export async function askUntilFits(
+  text: string,
+  about: Pick<EffectCall, "id" | "answer" | "toolCall">,
+  read: (given: unknown) => Promise<Checked>,
+  journal: StepJournal,
+): Promise<unknown> {
+  const question = wholeCharacters(text);
   for (let complaint = ""; ; ) {
-    const call = { ...asked, question: question + complaint, ...(answer === undefined ? {} : { answer }) };
-    const given = await (askedByTool(call) ?? journal.run(call, notCalled));
-    const checked = await check(given ?? null, options, answer);
+    const call: EffectCall = { name: "ask", input: question, words: question, onDoubt: "ask", ...about, question: question + complaint };
+    const checked = await read((await (askedByTool(call) ?? journal.run(call, notCalled))) ?? null);
     if ("value" in checked) return checked.value;
     complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(0, limits.QUESTION_LENGTH_MAX - question.length);
   }

@@ -4,13 +4,10 @@
  * Errors of the journal are not errors of the tool: they end the step and are not reported to the model.
  */
 import { isErrorCode, type Json, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
-import type { Tool, ToolCallOptions } from "../../turn.ts";
+import type { ToolCallOptions } from "../../turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
-import { askPerson } from "./ask-person.ts";
+import { approved, type WantedCall } from "./approval.ts";
 import { notCalled, questionIn, untilAsked } from "./tool-question.ts";
-
-/** How much of the input the approval question shows. */
-const INPUT_LENGTH_MAX = 2_000;
 
 export interface ToolPorts {
   readonly effects: StepJournal;
@@ -19,13 +16,7 @@ export interface ToolPorts {
   signal(): AbortSignal;
 }
 
-export interface ToolUse {
-  readonly name: string;
-  readonly tool: Tool;
-  readonly input: unknown;
-  /** The input as people and the log know it. Default: `input`. */
-  readonly known?: unknown;
-  readonly toolCallId: string;
+export interface ToolUse extends WantedCall {
   /** Options that the AI SDK passes to the tool with its input. */
   readonly options?: Partial<ToolCallOptions>;
   readonly onDoubt?: OnDoubt | undefined;
@@ -37,12 +28,13 @@ export class ToolRefused extends Error {
 }
 
 /** Returns the tool's result, recorded or new. @throws ToolRefused, what the tool threw, and the journal's own errors */
-export async function callTool(use: ToolUse, ports: ToolPorts): Promise<unknown> {
-  const { name, tool, input, known = input } = use;
+export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+  const { name, tool } = wanted;
   const { execute } = tool;
   if (execute === undefined) throw new TriadError("TRIAD_STEP_INVALID", `the tool "${name}" has no \`execute\`, so it can't be called`);
-  const { options = {}, toolCallId } = use;
-  if (await needsApproval(use, ports)) await approve(name, known, toolCallId, ports);
+  const use = (await needsApproval(wanted, ports)) ? await approved(wanted, ports.effects, ports.level) : wanted;
+  if (use === undefined) throw new ToolRefused(`a person did not allow this call of "${name}"`);
+  const { input, options = {}, toolCallId } = use;
   const call = (key: string): unknown =>
     lastOf(
       execute(input as never, {
@@ -91,13 +83,6 @@ async function needsApproval({ name, tool, input, known = input, toolCallId, opt
   const effect = { name: "needsApproval", input: { tool: name, input: known }, onDoubt: "sameKey" } as const;
   const given = { messages: [], context: {}, ...options, toolCallId } as never;
   return (await ports.effects.run(effect, async () => (await wanted(input as never, given)) === true)) === true;
-}
-
-async function approve(name: string, input: unknown, toolCall: string, { effects, level }: ToolPorts): Promise<void> {
-  const text = JSON.stringify(input) ?? "";
-  const shown = text.length <= INPUT_LENGTH_MAX ? text : `${text.slice(0, INPUT_LENGTH_MAX)}… (${text.length} characters)`;
-  const word = await askPerson(`May the tool "${name}" be called with ${shown}?`, { choices: ["yes", "no"] }, effects, level, { toolCall });
-  if (word !== "yes") throw new ToolRefused(`a person did not allow this call of "${name}"`);
 }
 
 /** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */

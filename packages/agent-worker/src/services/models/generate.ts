@@ -9,6 +9,7 @@
 import { type Json, TriadError } from "@triad/protocol";
 import { countTokens, ThoughtFilter, withoutThoughts } from "../../core/index.ts";
 import type { Generated, GeneratedToolCall, GenerateOptions, Tool } from "../../turn.ts";
+import { changeNote, withChangeNote } from "../calls/approval.ts";
 import { asJson, callTool, endsStep, ToolRefused } from "../calls/tool-call.ts";
 import { inputOf, recordedCall } from "../calls/tool-input.ts";
 import { askedFor, readAnswer } from "../calls/typed-answer.ts";
@@ -274,9 +275,14 @@ async function useTool(
   if (tool === undefined || call.problem !== undefined) return failed(call.problem ?? `there is no tool "${name}"`);
   try {
     const value = await inputOf(call, tool);
-    const result = (await callTool({ name, tool, input: value, known: sent, toolCallId: id, onDoubt }, ports)) ?? null;
-    const output = await tool.toModelOutput?.({ toolCallId: id, input: value, output: result } as never);
-    return { call: { name, input, result }, told: asJson(result), output: asJson(output) };
+    const changes: Json[] = [];
+    const onChanged = (known: Json): void => void changes.push(known);
+    const result = (await callTool({ name, tool, input: value, known: sent, toolCallId: id, onDoubt, onChanged }, ports)) ?? null;
+    const [changed] = changes;
+    const used = changed === undefined ? value : await inputOf({ ...call, sent: changed }, tool);
+    const output = withChangeNote(await tool.toModelOutput?.({ toolCallId: id, input: used, output: result } as never), changed);
+    const told = changed === undefined ? result : { note: changeNote(changed), result };
+    return { call: { name, input: changed ?? input, result }, told: asJson(told), output: asJson(output) };
   } catch (error) {
     const isTold = error instanceof ToolRefused || (ports.level >= 1 && tool.onError !== "fail" && !endsStep(error, ports));
     if (!isTold) throw error;

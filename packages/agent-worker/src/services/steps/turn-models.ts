@@ -1,12 +1,14 @@
 /** The part of a turn that asks models. It also tracks their cost and the time that the step spent waiting for them. */
 import { hash } from "node:crypto";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type Dispatch, TriadError } from "@triad/protocol";
+import { type Dispatch, type Json, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../../define.ts";
 import type { AnyEmbeddingModel, AnyModel, Generated, GenerateOptions, McpServer, Tool, ToolCallOptions } from "../../turn.ts";
+import { withChangeNote } from "../calls/approval.ts";
 import { isExecuted } from "../calls/executed-tool.ts";
 import { asJson, callTool, checkToolName, endsStep, ToolRefused } from "../calls/tool-call.ts";
+import { inputOf } from "../calls/tool-input.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { labelOf, type Model, type ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
@@ -148,18 +150,29 @@ export class TurnModels {
   private tool(name: string, tool: Tool): Tool {
     if (!isExecuted(name, tool)) return tool;
     checkToolName(name);
-    const { needsApproval: _, ...rest } = tool;
+    const { needsApproval: _, toModelOutput: outputOf = plainOutput, ...rest } = tool;
+    /** Arguments that people have changed, by the id of the call. */
+    const changes = new Map<string, Json>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const ports = this.modelPorts;
       try {
-        return await callTool({ name, tool, input, toolCallId: options.toolCallId, options }, ports);
+        const { toolCallId } = options;
+        changes.delete(toolCallId); // Some models use an id again.
+        return await callTool({ name, tool, input, toolCallId, options, onChanged: (known) => changes.set(toolCallId, known) }, ports);
       } catch (error) {
         const isTold = error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
         if (!isTold) this.ended ??= { error };
         throw error;
       }
     };
-    return { toModelOutput: plainOutput, ...rest, execute };
+    const toModelOutput = (end: { readonly toolCallId: string }): unknown => {
+      const changed = changes.get(end.toolCallId);
+      if (changed === undefined) return outputOf(end as never);
+      return inputOf({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(async (input) =>
+        withChangeNote(await outputOf({ ...end, input } as never), changed),
+      );
+    };
+    return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
   }
 
   private get modelPorts(): ModelPorts {
