@@ -5,7 +5,9 @@ import { addAccessCommands } from "./access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
 import { EXIT, errorLine, exitCodeOf } from "./exit-code.ts";
 import { addExamples } from "./help-examples.ts";
+import { nameClusterInHints } from "./hints.ts";
 import { note } from "./output.ts";
+import { addReportCommands } from "./report-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./task-commands.ts";
 import { collect, LOG_LEVELS } from "./values.ts";
 import { packageVersion } from "./version.ts";
@@ -24,6 +26,8 @@ export async function runCli(args: readonly string[]): Promise<number> {
     if (error instanceof CommanderError) return wrongUsage(error, commandOf(program, args));
     note(errorLine(error));
     return exitCodeOf(error);
+  } finally {
+    nameClusterInHints({});
   }
 }
 
@@ -63,6 +67,7 @@ export function buildProgram(done: Done): Command {
     .exitOverride()
     .configureOutput(OUTPUT)
     .showSuggestionAfterError()
+    .hook("preAction", (_, command) => nameClusterInHints(command.opts()))
     // All arguments after a benchmark's name belong to the benchmark.
     .enablePositionalOptions()
     .addHelpText("after", "\nExit codes: 0 done, 1 the work failed, 2 wrong usage, 3 cluster not reachable.");
@@ -279,6 +284,7 @@ progress is kept in FILE.run, beside the file of --out.`,
 function addLookCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
+  addReportCommands(program, client, done);
   client(program.command("agents").description("show the agents with their skills and measured results")).action(async (options) =>
     done(await (await import("./commands/agents.ts")).runAgents(options)),
   );

@@ -16,9 +16,8 @@ export function withLabels(command: Command, use: "note" | "find"): Command {
   return command;
 }
 
-export function addTaskCommands(program: Command, client: ClientFlags, done: Done): void {
-  const tasks = program.command("tasks").description("list and show tasks, answer their questions, cancel and retry them");
-  withLabels(client(tasks.command("list").description("list open tasks, then the latest ended ones, with their open questions")), "find")
+function withFilters(command: Command): Command {
+  return withLabels(command, "find")
     .option(
       "--status <status>",
       "only tasks with this status: queued, running, waiting, completed, failed, cancelled, expired; may be repeated",
@@ -26,7 +25,12 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     )
     .option("--agent <name>", "only tasks whose first or last step this agent had")
     .option("--find <text>", "only tasks that contain this text in an id, the input, the answer, a fact or the error")
-    .option("--since <time>", "only tasks that were opened within this time, such as 30m, 12h or 2d")
+    .option("--since <time>", "only tasks that were opened within this time, such as 30m, 12h or 2d");
+}
+
+export function addTaskCommands(program: Command, client: ClientFlags, done: Done): void {
+  const tasks = program.command("tasks").description("list and show tasks, answer their questions, cancel and retry them");
+  withFilters(client(tasks.command("list").description("list open tasks, then the latest ended ones, with their open questions")))
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runTasksList(options)));
   client(tasks.command("show").description("show a task: what its steps did, and what it waits for").argument("<id>", "task id")).action(
@@ -92,15 +96,16 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     .action(async (id: string, answer: string, options) =>
       done(await (await import("./commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
     );
-  client(tasks.command("cancel").description("cancel tasks that have not ended").argument("<ids...>", "task ids")).action(
-    async (ids: readonly string[], options) => done(await (await import("./commands/tasks-change.ts")).runTasksCancel(ids, options)),
-  );
-  client(
-    tasks
-      .command("retry")
-      .description("continue failed tasks from the step that failed; its completed effects are not repeated")
-      .argument("<ids...>", "task ids"),
-  ).action(async (ids: readonly string[], options) => done(await (await import("./commands/tasks-change.ts")).runTasksRetry(ids, options)));
+  for (const [change, description] of [
+    ["cancel", "cancel tasks that have not ended"],
+    ["retry", "continue failed tasks from the step that failed; its completed effects are not repeated"],
+  ] as const) {
+    const command = client(tasks.command(change).description(description).argument("[ids...]", "task ids"));
+    withFilters(command.option("--all", "instead of ids: all tasks that match the filters, which `tasks list` has too")).action(
+      async (ids: readonly string[], options) =>
+        done(await (await import("./commands/tasks-change.ts")).runTasksChange(change, ids, options)),
+    );
+  }
   client(
     tasks
       .command("resolve")

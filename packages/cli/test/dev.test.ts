@@ -101,7 +101,8 @@ it("triad dev shows an agent's question and the command to answer it", () => {
   } as const;
   expect(taskLines(view).split("\n").slice(1)).toEqual([
     "      clerk asks: Refund it?",
-    "        answer with: triad tasks answer t-1 yes|no",
+    "        the answer must be: yes or no",
+    "        answer with: triad tasks answer t-1 yes",
   ]);
 });
 

@@ -32,7 +32,7 @@ it("names a lost coordinator with its log and the command that replaces it", asy
     expect(ran.out).toMatch(/^Degraded {2}/);
     expect(ran.out).toContain("1 coordinator down: c3\n");
     expect(ran.out).toContain(`Look for the reason in \`${log}\`.`);
-    expect(ran.out).toContain("`triad coordinators replace c3`");
+    expect(ran.out).toMatch(/`triad coordinators replace c3 --data-dir \S+triad-status-\w+`/);
   } finally {
     server.close();
     server.closeAllConnections();

@@ -57,7 +57,9 @@ it.each([{ flags: [] }, { flags: ["--stream"] }])(
   async ({ flags }) => {
     const waitingFor = [{ n: 2, name: "ask", step: 1, member: 0, agent: "a", question: "Refund it?" }];
     const ran = await submit([["waiting", { effect: "ask" }]], { ...DONE, status: "waiting", waitingFor }, ...flags);
-    const said = "the task waits for a person: a asks: Refund it?\n  answer with: triad tasks answer t-1 ANSWER\n";
+    const said = expect.stringMatching(
+      /^the task waits for a person: a asks: Refund it\?\n {2}answer with: triad tasks answer t-1 ANSWER --url http:\S+\n$/,
+    );
     expect(ran).toEqual({ code: 0, out: "all\n", err: said });
   },
 );
@@ -65,7 +67,9 @@ it.each([{ flags: [] }, { flags: ["--stream"] }])(
 it("triad submit prints the question of an agent that the task called", async () => {
   const awaits = [{ task: "t-2", conversation: "c-2", status: "waiting", agent: "b", costUsd: 0 }];
   const ran = await submit([], { ...DONE, status: "running", awaits });
-  expect(ran.err).toBe("the task waits for a person: b asks: Which one?\n  answer with: triad tasks answer t-2 ANSWER\n");
+  expect(ran.err).toMatch(
+    /^the task waits for a person: b asks: Which one\?\n {2}answer with: triad tasks answer t-2 ANSWER --url http:\S+\n$/,
+  );
 });
 
 it.each([

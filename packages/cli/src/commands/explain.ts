@@ -1,7 +1,9 @@
 /** `triad explain`: a dry run of a routing decision. It shows each part of every candidate's score. */
+
+import { reasonInWords } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
-import { data, json, styled, table } from "../output.ts";
+import { data, json, table } from "../output.ts";
 import { requirementsOf } from "./requirements.ts";
 
 /** Names of the score's parts, as the dashboard shows them. */
@@ -23,15 +25,13 @@ export async function runExplain(
   // Takes the parts from the answer, not from a fixed list: a newer cluster may use parts that this version does not know.
   const candidates = view.candidates.map((c) => ({ ...c, parts: new Map(Object.entries(c.parts)) }));
   const parts = [...new Set(candidates.flatMap((c) => [...c.parts.keys()]))];
-  const rows = candidates.map((c, rank) => [
-    rank === 0 ? styled("green", c.agent) : c.agent,
-    c.score.toFixed(3),
-    ...parts.map((part) => (c.parts.get(part) ?? 0).toFixed(3)),
-  ]);
+  const rows = candidates.map((c) => [c.agent, c.score.toFixed(3), ...parts.map((part) => (c.parts.get(part) ?? 0).toFixed(3))]);
   data(
     rows.length === 0
       ? "no agent is a candidate"
-      : table(["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())], rows),
+      : table(["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())], rows, { texts: ["AGENT"] }),
   );
+  if (rows.length > 0)
+    data(`\n${view.agent} would get this task: ${reasonInWords(view.reason)}.\nA higher score is better. Only the differences count.`);
   return EXIT.done;
 }

@@ -1,10 +1,23 @@
 /** `triad tasks answer`, `tasks cancel` and `tasks retry`: a person changes a task. */
 import { userInfo } from "node:os";
-import { TriadError } from "@triad/protocol/words";
+import {
+  batchesOf,
+  type ChangedTask,
+  changeableAmong,
+  changeWords,
+  type TaskChange,
+  type TaskFilter,
+  type TaskRow,
+  TriadError,
+  whole,
+  withoutCalled,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT, errorLine, exitCodeOf } from "../exit-code.ts";
 import { data, json, note } from "../output.ts";
+import { withProgress } from "../progress.ts";
 import { parseWhole } from "../values.ts";
+import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
 
 /** Upper bound for effect and member numbers. The coordinator checks whether the task waits at that number. */
 const NUMBER_MAX = 999_999;
@@ -44,14 +57,41 @@ export function userName(): string | undefined {
   }
 }
 
-export async function runTasksCancel(ids: readonly string[], flags: Flags): Promise<number> {
+export async function runTasksChange(
+  change: TaskChange,
+  ids: readonly string[],
+  flags: ListFlags & { readonly all?: boolean },
+): Promise<number> {
+  const filter = filterOf(flags);
+  const isAll = flags.all === true;
+  if (isAll ? ids.length > 0 : ids.length === 0 || Object.keys(filter).length > 0)
+    throw new TriadError("TRIAD_USAGE", `tasks ${change}: give either task ids, or --all with any filters`);
+  if (isAll) return changeAll(change, filter, flags);
   const client = await connectCluster(flags);
-  return eachOf(ids, flags, (id) => client.cancel(id));
+  return eachOf(ids, flags, (id) => client[change](id));
 }
 
-export async function runTasksRetry(ids: readonly string[], flags: Flags): Promise<number> {
+/** Finds all tasks first, so that one that fails again is not retried again. */
+async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): Promise<number> {
+  const status = changeableAmong(change, filter.status);
+  if (status.length === 0)
+    throw new TriadError("TRIAD_USAGE", `tasks ${change}: --status must be one of ${changeableAmong(change).join(", ")}`);
   const client = await connectCluster(flags);
-  return eachOf(ids, flags, (id) => client.retry(id));
+  const tasks: ChangedTask[] = [];
+  await withProgress(`${change} all tasks that match`, async (say) => {
+    const rows: TaskRow[] = [];
+    await eachTask(client, { ...filter, status }, (row) => rows.push(row) > 0);
+    const ids = withoutCalled(rows);
+    for (const batch of batchesOf(ids)) {
+      tasks.push(...(await client.changeTasks(change, batch)));
+      say(`${whole(tasks.length)} of ${whole(ids.length)}`);
+    }
+  });
+  const refusals = tasks.flatMap(({ error }) => error ?? []);
+  for (const { code, message } of refusals) note(`${code}: ${message}`);
+  if (flags.json === true) json({ tasks });
+  else data(changeWords(change, tasks));
+  return refusals.length === 0 ? EXIT.done : EXIT.failed;
 }
 
 /** Goes on after a refusal. The exit code is that of the first refusal. */

@@ -1,9 +1,10 @@
 /** `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list` shows the same by conversation. */
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { duration, type Labels, labelsOf, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
+import { duration, type Labels, labelsOf, plural, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
-import { data, json, note, table } from "../output.ts";
+import { hint } from "../hints.ts";
+import { clip, data, json, note, table, windowColumns } from "../output.ts";
 import { questionLines, rowQuestions } from "../tasks/standstill.ts";
 import { parseAgeMs, parseWhole } from "../values.ts";
 
@@ -11,6 +12,9 @@ const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 10_000;
 /** Rows per request to a coordinator. */
 const PAGE = 200;
+/** More and longer questions would push the table out of the window. `tasks show` has the whole text. */
+const QUESTIONS_SHOWN = 3;
+const QUESTION_COLUMNS = 160;
 
 export interface ListFlags extends ClusterFlags, Labels {
   readonly status?: readonly string[];
@@ -32,7 +36,12 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
   }
   if (rows.length === 0) data("no tasks found");
   else data(table(["TASK", "STATUS", "TOOK", "COST", "STEPS", "AGENT", "ASKED"], rows.map(cellsOf), FIT));
-  for (const { task, waiting, isOnly } of rows.flatMap(rowQuestions)) data(`\n${questionLines(task, waiting, isOnly).join("\n")}`);
+  const asked = rows.flatMap(rowQuestions);
+  for (const { task, waiting, isOnly } of asked.slice(0, QUESTIONS_SHOWN)) {
+    const [question = "", ...how] = questionLines(task, waiting, isOnly);
+    data(["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...how].join("\n"));
+  }
+  if (asked.length > QUESTIONS_SHOWN) data(`\n${plural(asked.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
   if (!isWhole) note(`only the first ${rows.length} are shown; --limit shows more`);
   return EXIT.done;
 }
@@ -81,13 +90,12 @@ function limitOf(command: string, word: string | undefined): number {
   return limit.value;
 }
 
-function filterOf({ status, agent, find, since, ...others }: ListFlags): TaskFilter {
+export function filterOf({ status, agent, find, since, ...others }: ListFlags): TaskFilter {
   const span = since === undefined ? undefined : parseAgeMs(since);
   if (span?.ok === false) throw new TriadError("TRIAD_USAGE", `--since ${span.problem}`);
   const wanted = (status ?? []).flatMap((word) => word.split(","));
   const unknown = wanted.find((word) => !(TASK_STATUSES as readonly string[]).includes(word));
-  if (unknown !== undefined)
-    throw new TriadError("TRIAD_USAGE", `tasks list: --status must be one of ${TASK_STATUSES.join(", ")}, not "${unknown}"`);
+  if (unknown !== undefined) throw new TriadError("TRIAD_USAGE", `--status must be one of ${TASK_STATUSES.join(", ")}, not "${unknown}"`);
   return {
     ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),

@@ -3,6 +3,7 @@ import type { TaskView, TriadClient } from "@triad/client";
 import { begunAt, duration, plural, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
+import { hint } from "../hints.ts";
 import { data, json, styled, table, windowColumns } from "../output.ts";
 import { questionLines, questionsOf, standstillOf } from "../tasks/standstill.ts";
 import { memberLines, type ShownStep, stepLines, usageLine } from "../tasks/step-lines.ts";
@@ -72,7 +73,7 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   if (task.error !== undefined) data(`\n${styled("red", task.error.code)}: ${task.error.message}`);
   // If no agent could take a hand-off, no step began, and there is none to retry.
   if (task.status === "failed" && open !== undefined && open.agent !== null)
-    data(`after fixing the cause, continue from step ${open.n} with: triad tasks retry ${task.task}`);
+    data(`after fixing the cause, continue from step ${open.n} with: ${hint(`tasks retry ${task.task}`)}`);
 }
 
 function timesOf({ openedAt, endedAt }: TaskView): readonly string[] {

@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol/words";
 import { apiToken } from "../configuration.ts";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
-import { data, json, shown, styled } from "../output.ts";
+import { data, json, shown, styled, windowColumns } from "../output.ts";
 import { afterKey, type Key, keysOf } from "../top/keys.ts";
 import { type Look, Lookout } from "../top/look.ts";
 import { type TopModel, topModel } from "../top/model.ts";
@@ -47,7 +47,7 @@ async function once(lookout: Lookout, intervalMs: number, asJson: boolean): Prom
   const model = topModel(before, await lookout.look());
   if (model === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answers any more");
   if (asJson) json(model);
-  else data(textLines({ model, nowMs: Date.now(), state: START, paint: styled }).join("\n"));
+  else data(textLines({ model, nowMs: Date.now(), state: START, paint: styled }, windowColumns()).join("\n"));
   return EXIT.done;
 }
 

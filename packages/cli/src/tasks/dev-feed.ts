@@ -1,4 +1,6 @@
 /** Shows tasks in `triad dev`: when they begin, when they ask a person, and when they end, with their steps. */
+
+import { hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { TaskView } from "@triad/client";
 import { messageOf } from "@triad/protocol/words";
@@ -31,6 +33,7 @@ interface Changed {
  */
 export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promise<{ readonly over: Promise<void> }> {
   const known = new Map<string, string>();
+  const printed = new Map<string, string>();
 
   const show = async ({ tasks = [] }: Changed): Promise<void> => {
     const changed = tasks.filter(({ task, status }) => known.get(task) !== status);
@@ -38,9 +41,18 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
       known.delete(task);
       known.set(task, status);
     }
-    for (const task of [...known.keys()].slice(0, Math.max(0, known.size - KNOWN_MAX))) known.delete(task);
+    for (const task of [...known.keys()].slice(0, Math.max(0, known.size - KNOWN_MAX))) {
+      known.delete(task);
+      printed.delete(task);
+    }
     const shown = changed.length > SHOWN_MAX ? changed.filter(({ status }) => NEEDS_LOOK.has(status)).slice(0, SHOWN_MAX) : changed;
-    for (const { task } of shown) data(taskLines(await taskOf(task)));
+    for (const { task } of shown) {
+      // The task may have gone on since the event. The events that say so are still to come.
+      const view = await taskOf(task);
+      const digest = hash("sha1", JSON.stringify([view.status, view.endedAt, view.waitingFor]));
+      if (printed.get(task) !== digest) data(taskLines(view));
+      printed.set(task, digest);
+    }
     if (changed.length > shown.length) data(styled("dim", `${changed.length - shown.length} more tasks; the dashboard lists them`));
   };
 

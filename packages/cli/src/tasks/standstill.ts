@@ -1,6 +1,7 @@
-/** Explains to a waiting user why a task does not continue, and what to do. Pure. */
+/** Explains to a waiting user why a task does not continue, and what to do. */
 import type { ClusterView, TaskRow, TaskView, TriadClient, WaitingView } from "@triad/client";
-import { questionWords } from "@triad/protocol/words";
+import { questionWords, shellWord } from "@triad/protocol/words";
+import { hint } from "../hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
@@ -52,22 +53,23 @@ export async function questionsOf(client: TriadClient, view: TaskView, signal?: 
 /** The full question, its possible answers, and the command to answer it. */
 export function questionLines(task: string, waiting: WaitingView, isOnly: boolean): readonly string[] {
   const { n, name, agent, question, choices = [], until, input, schema } = waiting;
-  const shape = choices.length === 0 ? answerShape(schema) : undefined;
+  const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
   const effect = isOnly ? "" : ` --effect ${n}`;
-  const isJson = shape !== undefined && /^[{[]/.test(shape);
-  const answer = isJson ? "'JSON'" : choices.length === 0 ? "ANSWER" : choices.map(quoted).join("|");
+  const isJson = choices.length === 0 && shape !== undefined && /^[{[]/.test(shape);
+  const answer = isJson ? "'JSON'" : shellWord(choices[0] ?? "ANSWER");
   const how =
     question === undefined
       ? [
           ...(input === undefined ? [] : [`it was called with ${input}`]),
-          `to give its result: triad tasks answer ${task} VALUE${effect}`,
-          `to call it again: triad tasks resolve ${task} ${n} --repeat`,
+          `to give its result: ${hint(`tasks answer ${task} VALUE${effect}`)}`,
+          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat`)}`,
         ]
-      : [...(shape === undefined ? [] : [`the answer must be: ${shape}`]), `answer with: triad tasks answer ${task} ${answer}${effect}`];
+      : [
+          ...(shape === undefined ? [] : [`the answer must be: ${shape}`]),
+          `answer with: ${hint(`tasks answer ${task} ${answer}${effect}`)}`,
+        ];
   return [
     `${agent === "" ? name : agent} asks: ${questionWords(waiting)}`,
     ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...how].map((line) => `  ${line}`),
   ];
 }
-
-const quoted = (word: string): string => (/^[\w.-]+$/.test(word) ? word : JSON.stringify(word));

@@ -1,6 +1,16 @@
 /** Formats what a step did for `tasks show`: its calls, questions and failed attempts in order. Pure. */
 import type { AttemptView, EffectView, OpenStepView, StepDetailView, StepView, TaskView } from "@triad/client";
-import { answererOf, duration, effectKind, effectWords, usd, verdictWords, whole } from "@triad/protocol/words";
+import {
+  answererOf,
+  duration,
+  effectKind,
+  effectWords,
+  messageText,
+  modelCallWords,
+  usd,
+  verdictWords,
+  whole,
+} from "@triad/protocol/words";
 import { clip, styled, table } from "../output.ts";
 
 export type ShownStep = StepDetailView | OpenStepView;
@@ -10,6 +20,8 @@ const INDENT = "    ";
 const TEXT_COLUMNS = 160;
 /** Lines of a stack trace to show; enough to find the place. */
 const STACK_LINES = 6;
+/** The last messages of a model call. */
+const MESSAGES_SHOWN = 4;
 
 /** Smallest width of a title beside its time and figures. */
 const TITLE_COLUMNS_MIN = 12;
@@ -68,7 +80,8 @@ const timeOf = (at: string): string => (at === "" ? "" : `${at.slice(11, 23)}  `
 function effectLines(effect: EffectView, room: number): readonly string[] {
   const { startedAt, endedAt, usage, error, outputBytes, state, call } = effect;
   const { title, input, output } = effectWords(effect);
-  const { endedBy } = effectKind(effect);
+  const { endedBy, operation } = effectKind(effect);
+  const { sent = [] } = (operation === "chat" ? modelCallWords(effect) : undefined) ?? {};
   const took = startedAt === undefined || endedAt === undefined ? "" : duration(Date.parse(endedAt) - Date.parse(startedAt));
   const facts = [
     took,
@@ -84,7 +97,9 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   return [
     `${clip(title, Math.max(TITLE_COLUMNS_MIN, room - TIME_COLUMNS - facts.join(", ").length))}${facts.map((fact) => `, ${fact}`).join("")}`,
     ...(call === undefined ? [] : line(`task ${call.task}:`, call.status)),
-    ...line(isQuestion ? "asked:" : "with:", input),
+    ...(sent.length > 1
+      ? sent.slice(-MESSAGES_SHOWN).flatMap((one) => line(`${one.role || "note"}:`, messageText(one)))
+      : line(isQuestion ? "asked:" : "with:", input)),
     ...line(`${isQuestion ? "answered" : "gave"}${by}${size}:`, output),
     ...(error === undefined ? [] : line("error:", `${error.code}: ${error.message}`)),
   ];

@@ -65,12 +65,12 @@ const HELP: readonly string[] = [
   "Rates and percentiles cover the time between two updates; FAILED counts since the coordinator started.",
 ];
 
-/** Renders everything as plain text, without cutting. */
-export function textLines(input: ScreenInput): string[] {
-  const wide = { columns: Number.MAX_SAFE_INTEGER, rows: Number.MAX_SAFE_INTEGER };
+/** Renders everything as plain text, with all rows. */
+export function textLines(input: ScreenInput, columns: number = Number.MAX_SAFE_INTEGER): string[] {
+  const wide = { columns, rows: Number.MAX_SAFE_INTEGER };
   const tables = topTables(input.model, input.nowMs);
   return [
-    ...healthLines(input, wide),
+    ...healthLines(input, { ...wide, columns: Number.MAX_SAFE_INTEGER }),
     ...tables.flatMap((table, place) => ["", ...tableLines(table, place, input, wide, table.rows.length, false)]),
   ];
 }
@@ -162,6 +162,8 @@ function healthLines({ model, paint }: ScreenInput, { columns }: ScreenSize): st
 
 const failedSpan = (failed: number): Span => (failed === 0 ? { text: "0 failed" } : { text: `${failed} failed`, style: "yellow" });
 
+const NAME_COLUMNS_MIN = 16;
+
 /** The titles and at most `rowsMax` rows. */
 function tableLines(
   table: TopTable,
@@ -175,6 +177,9 @@ function tableLines(
   const widths = table.columns.map(({ title }, column) =>
     Math.max(widthOf(title) + 1, ...table.rows.map((row) => widthOf(row[column]?.text ?? ""))),
   );
+  // One long name must not push the figures out of the window.
+  const [names = 0, ...others] = widths;
+  widths[0] = Math.min(names, Math.max(NAME_COLUMNS_MIN, columns - others.reduce((sum, width) => sum + width + 2, 0)));
   const rows = sorted(table, sort);
   const from = keys ? Math.max(0, Math.min(state.scroll[place] ?? 0, rows.length - rowsMax)) : 0;
   const shown = rows.slice(from, from + rowsMax);
@@ -202,6 +207,7 @@ function rowSpans(row: readonly Cell[], table: TopTable, widths: readonly number
 }
 
 function pad(text: string, width: number, right: boolean): string {
+  if (widthOf(text) > width) return pad(`${cut(text, width - 1)}…`, width, right);
   const blanks = " ".repeat(Math.max(0, width - widthOf(text)));
   return right ? blanks + text : text + blanks;
 }

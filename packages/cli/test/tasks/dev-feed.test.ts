@@ -36,7 +36,7 @@ async function shown(streams: readonly string[], last: RegExp): Promise<readonly
 
 it("triad dev continues to show tasks after its stream broke off, and shows none twice", async () => {
   const lines = await shown(
-    [event("hello", {}) + rows("running", "t-1") + rows("running", "t-1"), rows("running", "t-1") + rows("completed", "t-2")],
+    [event("hello", {}) + rows("running", "t-1") + rows("running", "t-1"), rows("completed", "t-1") + rows("completed", "t-2")],
     /t-2/,
   );
   expect(lines).toEqual([expect.stringContaining("t-1"), expect.stringContaining("t-2")]);

@@ -1,0 +1,84 @@
+/** `triad questions`, `triad usage` and `triad history`. */
+import {
+  dueWords,
+  type HistoryEntry,
+  historyWords,
+  limits,
+  questionWords,
+  TriadError,
+  type UsageFilter,
+  usd,
+  whole,
+} from "@triad/protocol/words";
+import { type ClusterFlags, connectCluster } from "../connect.ts";
+import { EXIT } from "../exit-code.ts";
+import { hint } from "../hints.ts";
+import { data, json, note, styled, table } from "../output.ts";
+import { parseWhole } from "../values.ts";
+
+interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
+  readonly json?: boolean;
+  readonly limit?: string;
+  readonly days?: string;
+  readonly per?: "agent" | "model" | "day";
+}
+
+function countOf(flag: string, word: string, most: number): number {
+  const parsed = parseWhole(word, 1, most);
+  if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
+  return parsed.value;
+}
+
+function narrowing({ agent, model, space }: Flags): Omit<UsageFilter, "days"> {
+  return Object.fromEntries(Object.entries({ agent, model, space }).filter(([, value]) => value !== undefined));
+}
+
+export async function runQuestions(flags: Flags): Promise<number> {
+  const limit = countOf("--limit", flags.limit ?? "20", limits.QUESTIONS_LISTED_MAX);
+  const list = await (await connectCluster(flags)).questions({ ...narrowing(flags), limit });
+  const rows = list.questions.map(({ task, dueAt, waiting }) => [task, dueWords(dueAt, Date.now()), waiting.agent, questionWords(waiting)]);
+  if (flags.json === true) json(list);
+  else if (rows.length === 0) data("no open questions");
+  else {
+    data(table(["TASK", "DUE", "AGENT", "QUESTION"], rows, { texts: ["QUESTION"], optional: ["AGENT"] }));
+    if (list.total > rows.length) note(`only the first ${rows.length} of ${whole(list.total)} are shown; --limit shows more`);
+    note(`to read one in full: ${hint(`tasks show ${list.questions[0]?.task}`)}`);
+  }
+  return EXIT.done;
+}
+
+export async function runUsage(flags: Flags): Promise<number> {
+  const { per = "agent" } = flags;
+  const days = countOf("--days", flags.days ?? "30", limits.USAGE_DAYS_MAX);
+  const report = await (await connectCluster(flags)).usage({ ...narrowing(flags), days });
+  const rows = [...report[`${per}s`], { name: "(all)", ...report.total }].map((row) => [
+    row.name || "(reported by steps)",
+    ...(per === "model" ? [] : [row.steps, row.failedAttempts]),
+    ...[row.calls, row.failedCalls, row.tokensIn + row.tokensOut, usd(row.costUsd)],
+  ]);
+  const title = per.toUpperCase();
+  const head = [title, ...(per === "model" ? [] : ["STEPS", "FAILED"]), "CALLS", "CALLS FAILED", "TOKENS", "COST"];
+  if (flags.json === true) json(report);
+  else data(table(head, rows, { texts: [title], optional: ["TOKENS"] }));
+  if (report.incompleteUntil !== undefined) note(`sums up to ${report.incompleteUntil} were removed to make room`);
+  return EXIT.done;
+}
+
+export async function runHistory(flags: Flags): Promise<number> {
+  const limit = countOf("--limit", flags.limit ?? "20", limits.HISTORY_KEPT);
+  const client = await connectCluster(flags);
+  const history: HistoryEntry[] = [];
+  while (history.length < limit) {
+    const before = history.at(-1)?.n;
+    const page = await client.history(before === undefined ? {} : { before });
+    if (page.length === 0) break;
+    history.push(...page.slice(0, limit - history.length));
+  }
+  const rows = history.map((entry) => {
+    const { state, text } = historyWords(entry);
+    return [entry.at.replace(/\.\d+Z$/, "Z"), state === "bad" ? styled("red", text) : text];
+  });
+  if (flags.json === true) json({ history });
+  else data(table(["WHEN", "WHAT"], rows));
+  return EXIT.done;
+}
