@@ -20,7 +20,7 @@ afterAll(async () => {
 });
 
 const AT = "2026-01-01T00:00:00.000Z";
-type Kind = "buttons" | "text";
+type Kind = "buttons" | "text" | "tool";
 
 /** A desk with refunds to approve. Customer N's question belongs to task t-N. */
 class Desk {
@@ -40,6 +40,12 @@ class Desk {
       this.#open.delete(task);
       this.tell();
       return this.h.api.addTask(task);
+    };
+    this.h.api.questions = async ({ limit }) => {
+      const all = [...this.#open.values()].flatMap(({ task, conversation, input, waitingFor: waiting }) =>
+        waiting === undefined ? [] : [{ task, conversation, input, waiting, askedAt: AT }],
+      );
+      return { questions: all.slice(0, limit), total: all.length, agents: [{ agent: "refund", questions: all.length }] };
     };
     this.h.api.step = async (task) => {
       const effect = { n: 1, member: 0, name: "ask", attempt: 1, question: "Refund?" };
@@ -87,8 +93,10 @@ class Desk {
   }
 }
 
+const PAY = { name: "pay", arguments: { order: "18", amount: 650 }, schema: {} };
+
 function rowOf(n: number, kind: Kind): TaskRow {
-  const choices = kind === "buttons" ? { choices: ["yes", "no"] } : {};
+  const choices = kind === "text" ? {} : { choices: ["yes", "no"], ...(kind === "tool" && n > 1 ? { tool: PAY } : {}) };
   return {
     ...{ task: `t-${n}`, conversation: `c-${n}`, status: "waiting", queued: false, input: `a refund for customer ${n}` },
     ...{ firstAgent: "refund", lastAgent: "refund", steps: 0, handoffs: 0, openedAt: AT },
@@ -98,8 +106,8 @@ function rowOf(n: number, kind: Kind): TaskRow {
 
 const questionOf = (page: Page, customer: number): Locator => page.getByRole("group", { name: `refund asks: Refund ${customer}?` });
 
-async function open(desk: Desk, look = WIDE) {
-  const watched = await openPage(browser, `${await desk.url()}/#/`, look);
+async function open(desk: Desk, look = WIDE, hash = "#/") {
+  const watched = await openPage(browser, `${await desk.url()}/${hash}`, look);
   await watched.page.getByText("live, from c1").waitFor();
   desk.tell();
   await questionOf(watched.page, 1).waitFor();
@@ -235,18 +243,49 @@ describe("the questions on the overview", () => {
   });
 });
 
+describe("the inbox", () => {
+  it("takes one answer after the other by keyboard, each for the question that is shown", async () => {
+    await using desk = new Desk(60, "tool");
+    await using one = await open(desk, WIDE, "#/inbox");
+    const { page } = one;
+    const keys = async (...pressed: readonly string[]): Promise<void> => {
+      for (const key of pressed) await page.keyboard.press(key);
+    };
+    const card = page.getByRole("region", { name: "The chosen question" });
+    await keys("2", "Enter");
+    await card.getByText("Task t-2").waitFor();
+    await page.getByRole("log").getByRole("link", { name: "a refund for customer 1" }).waitFor();
+    await keys("Enter");
+    desk.colleague(2);
+    await card.getByText("Ben answered this: no").waitFor();
+    await keys("1", "Enter", "j", "e");
+    await card.getByLabel("amount").fill("65,5");
+    expect(await violations(page)).toEqual([]);
+    await keys("Enter");
+    await card.getByText("Task t-4").waitFor();
+    expect(desk.answered).toEqual([
+      { task: "t-1", questionId: "q-1", word: { kind: "done", value: '"no"' } },
+      { task: "t-3", questionId: "q-3", word: { kind: "done", value: '{"arguments":{"order":"18","amount":65.5}}' } },
+    ]);
+    await page.getByRole("button", { name: "Show more" }).click();
+    await page.getByRole("button", { name: /customer 60/ }).waitFor();
+    await expect.poll(() => page.title()).toBe("(57) Inbox · Triad");
+    expect(one.mistakes).toEqual([]);
+  });
+});
+
 describe("the page without a connection", () => {
   it("does not say that the cluster is healthy", async () => {
     const desk = new Desk(1);
     await using one = await open(desk);
     const { page } = one;
     await page.getByRole("heading", { name: "Healthy" }).waitFor();
-    expect(await page.title()).toBe("Overview · Triad");
+    expect(await page.title()).toBe("(1) Overview · Triad");
     await desk[Symbol.asyncDispose]();
     await page.getByRole("heading", { name: "Reconnecting" }).waitFor();
     await page.getByRole("heading", { name: "Not reachable" }).waitFor();
     expect(await page.getByText("Healthy").count()).toBe(0);
-    expect(await page.title()).toBe("Not reachable · Overview · Triad");
+    expect(await page.title()).toBe("(1) Not reachable · Overview · Triad");
     expect(one.mistakes).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@
  */
 import { type LiveEventView, type StepDetailView, type TaskRow, type TaskTimelineView, TriadError } from "@triad/protocol";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Harness } from "../../packages/coordinator/test/http/harness.ts";
 import { openPage, startBrowser, type WatchedPage } from "./support/page-browser.ts";
 import { overviewOf, played } from "./support/played-coordinator.ts";
@@ -63,34 +63,45 @@ describe("the list of tasks", () => {
     expect(one.mistakes).toEqual([]);
   });
 
-  it("loads more tasks after a page without any match", async () => {
+  it("searches on by itself after pages without any match, also when it is read again", async () => {
     await using h = played();
-    const pages = { first: { tasks: [rowOf(1)], next: "open.2.t" }, second: { tasks: [], next: "open.1.t" }, third: { tasks: [rowOf(2)] } };
-    h.observer.events = []; // no events: the list is read only once
-    h.api.tasks = async ({ after }) => (after === undefined ? pages.first : after === "open.2.t" ? pages.second : pages.third);
+    const found = [rowOf(1)];
+    h.api.tasks = async ({ after = "0" }) =>
+      after === "4" ? { tasks: found } : { tasks: after === "1" ? [rowOf(9)] : [], next: `${Number(after) + 1}` };
     await using one = await open(h, "#/tasks?q=number");
-    await one.page.getByText("1 task, more below").waitFor();
-    await one.page.getByRole("button", { name: "Load more" }).click();
-    await one.page.getByText("2 tasks, all shown").waitFor();
+    const { page } = one;
+    await page.getByText("live, from c1").waitFor();
+    await page.getByText("2 tasks, all shown").waitFor();
+    h.observer.tell({ event: "tasks", data: { tasks: [rowOf(1)], more: true } });
+    found.push(rowOf(2));
+    await page.getByRole("button", { name: /out of date/ }).click();
+    await page.getByText("3 tasks, all shown").waitFor();
     expect(one.mistakes).toEqual([]);
   });
 
-  it("loads the next pages by itself when it is refreshed, until it is as long as before", async () => {
+  it("is where it was after a look at a task, and cancels exactly the tasks that it has counted", async () => {
     await using h = played();
-    let isEnd = false;
-    h.api.tasks = async ({ after }) => {
-      if (after === undefined) return { tasks: [rowOf(1)], next: "open.2.t" };
-      return isEnd ? { tasks: [rowOf(2)] } : { tasks: [], next: "open.1.t" };
-    };
-    await using one = await open(h, "#/tasks");
+    const tasks = Array.from({ length: 250 }, (_, n) => rowOf(n));
+    h.api.list = { tasks };
+    const changes = vi.spyOn(h.api, "changeTasks");
+    await using one = await open(h, "#/tasks?agent=hotels");
     const { page } = one;
-    await page.getByText("live, from c1").waitFor();
-    await page.getByText("1 task, more below").waitFor();
-    h.observer.tell({ event: "tasks", data: { tasks: [rowOf(1)], more: true } });
-    await page.getByRole("button", { name: /out of date/ }).waitFor();
-    isEnd = true;
-    await page.getByRole("button", { name: /out of date/ }).click();
-    await page.getByText("2 tasks, all shown").waitFor();
+    const box = page.getByLabel("List of tasks, scrolls");
+    await box.evaluate((element) => element.scrollTo(0, 3_000));
+    await page.getByRole("link", { name: "number 70" }).click();
+    await box.waitFor({ state: "detached" });
+    await page.goBack();
+    expect(await box.evaluate((element) => [element.scrollTop, document.activeElement?.textContent])).toEqual([3_000, "number 70"]);
+    await page.getByRole("button", { name: "Cancel all" }).click();
+    await page.getByText("250 tasks found.").waitFor();
+    expect(h.api.queries.findLast(({ status }) => status !== undefined)).toMatchObject({
+      agent: "hotels",
+      status: ["queued", "running", "waiting"],
+    });
+    h.api.list = { tasks: [rowOf(999), ...tasks] };
+    await page.getByRole("button", { name: "Cancel 250 tasks" }).click();
+    await page.getByText("250 tasks cancelled.").waitFor();
+    expect(changes.mock.calls.flatMap(([, ids]) => ids)).toEqual(tasks.map(({ task }) => task));
     expect(one.mistakes).toEqual([]);
   });
 
@@ -246,7 +257,7 @@ describe("the view for trying a task", () => {
     await page.getByLabel("Input of the task").fill("a hotel");
     await page.getByRole("button", { name: "Ask the team" }).click();
     await feed;
-    await page.getByText("Continues conversation").waitFor();
+    await page.getByText("See its conversation").waitFor();
     await page.getByLabel("Input of the task").fill("a larger one");
     await expect
       .poll(() => h.api.calls.findLast(({ method }) => method === "explain")?.arguments[0])

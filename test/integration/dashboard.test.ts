@@ -179,7 +179,7 @@ describe("the page", () => {
     await page.getByText(/guide: /).waitFor();
     await page.getByLabel("Input of the task").press("Control+Enter");
     await page.getByRole("figure", { name: "Answer" }).getByText("There is a museum in the west.").waitFor();
-    await page.getByText("step 1 by guide is committed").waitFor();
+    await page.getByText("guide · step 1").waitFor();
     await page.getByRole("link", { name: "See its conversation" }).click();
     await page.getByText(/chain verified, 3 events/).waitFor();
     expect(one.mistakes).toEqual([]);
@@ -199,6 +199,8 @@ describe("the page", () => {
       agents: "#/agents",
       agent: "#/agents/guide",
       try: "#/try",
+      usage: "#/usage",
+      history: "#/history",
       experiments: "#/experiments",
     };
     const found: string[] = [];
@@ -271,6 +273,11 @@ describe("the page of a coordinator that crashed and started again", () => {
     await page.getByText("live, from c1").waitFor();
     await page.getByText(/coordinators? crashed: c1/).waitFor();
     await page.getByRole("link", { name: /1 task failed in the last ten minutes/ }).waitFor();
+    await page.getByRole("link", { name: "History" }).click();
+    await page.getByText("Coordinator c1 started again after a crash.").getByRole("link", { name: "Log of c1" }).click();
+    await page.getByText("coordinator is up").first().waitFor();
+    expect((await cluster.ask("GET", "/v1/logs/w1")).status).toBe(200);
+    expect((await cluster.ask("GET", "/v1/logs/nats")).status).toBe(404);
     expect(one.mistakes).toEqual([]);
   });
 });

@@ -1,12 +1,14 @@
 /** The frame around every view: name, navigation, connection state, and the token form if the cluster asks for a token. */
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { tokenWanted } from "./cluster.ts";
-import { clockTime } from "./format.ts";
+import { clockTime, whole } from "./format.ts";
 import { link, overview } from "./live.ts";
+import { urgent } from "./open-questions.ts";
 import { Account } from "./parts/account.tsx";
 import { Boundary } from "./parts/boundary.tsx";
 import { Logo } from "./parts/logo.tsx";
+import { Shortcuts } from "./parts/shortcuts.tsx";
 import { Loading } from "./parts/states.tsx";
 import { TabTitle } from "./parts/tab-title.tsx";
 import { TokenForm } from "./parts/token-form.tsx";
@@ -17,23 +19,39 @@ import { AgentView } from "./views/agent.tsx";
 import { AgentsView } from "./views/agents.tsx";
 import { ConversationView } from "./views/conversation.tsx";
 import { ExperimentsView } from "./views/experiments.tsx";
+import { HistoryView } from "./views/history.tsx";
+import { InboxView } from "./views/inbox.tsx";
+import { LogView } from "./views/log.tsx";
 import { OverviewView } from "./views/overview.tsx";
 import { TasksView } from "./views/tasks.tsx";
 import { TryView } from "./views/try.tsx";
+import { UsageView } from "./views/usage.tsx";
 
 interface Place {
   readonly name: string;
+  /** After `g`, this key leads there. */
+  readonly key: string;
   readonly href: string;
   readonly views: readonly Route["view"][];
 }
-const AGENTS: Place = { name: "Agents", href: hrefs.agents, views: ["agents", "agent"] };
-const TRY: Place = { name: "Try", href: hrefs.try(), views: ["try"] };
+const INBOX: Place = { name: "Inbox", key: "i", href: hrefs.inbox(), views: ["inbox"] };
+const AGENTS: Place = { name: "Agents", key: "a", href: hrefs.agents, views: ["agents", "agent"] };
+const HISTORY: Place = { name: "History", key: "h", href: hrefs.history, views: ["history", "log"] };
+const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try"] };
 const PLACES: readonly Place[] = [
-  { name: "Overview", href: hrefs.overview, views: ["overview"] },
-  { name: "Tasks", href: hrefs.tasks(), views: ["tasks", "conversation"] },
+  { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
+  INBOX,
+  { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation"] },
   AGENTS,
+  { name: "Usage", key: "u", href: hrefs.usage(), views: ["usage"] },
+  HISTORY,
   TRY,
 ];
+
+function OpenCount() {
+  const total = useStore(urgent, (list) => list.total);
+  return total === 0 ? null : <span class="count">{whole(total)}</span>;
+}
 
 function Closed() {
   return (
@@ -59,6 +77,7 @@ function useRoute(): Route {
 function titleOf(route: Route): string {
   if (route.view === "conversation") return route.id;
   if (route.view === "agent") return route.name;
+  if (route.view === "log") return `Log of ${route.id}`;
   if (route.view === "experiments") return "Experiments";
   return PLACES.find(({ views }) => views.includes(route.view))?.name ?? "Page not found";
 }
@@ -101,7 +120,15 @@ function viewOf(route: Route): ComponentChildren {
     case "agent":
       return <AgentView key={route.name} name={route.name} />;
     case "try":
-      return <TryView key={route.conversation} conversation={route.conversation} />;
+      return <TryView conversation={route.conversation} task={route.task} step={route.step} />;
+    case "inbox":
+      return <InboxView agent={route.agent} />;
+    case "usage":
+      return <UsageView days={route.days} agent={route.agent} model={route.model} />;
+    case "history":
+      return <HistoryView />;
+    case "log":
+      return <LogView id={route.id} />;
     case "experiments":
       return <ExperimentsView />;
     default:
@@ -121,15 +148,15 @@ export function App() {
   const wanted = useStore(tokenWanted);
   const cluster = useStore(overview, (view) => view?.cluster.cluster);
   const isKnown = useStore(reader, (one) => one !== undefined);
-  const closed = [...(useSeesAll() ? [] : [AGENTS]), ...(useMay("submit") ? [] : [TRY])];
+  const closed = [...(useSeesAll() ? [] : [AGENTS, HISTORY]), ...(useMay("submit") ? [] : [TRY])];
   const places = PLACES.filter((place) => !closed.includes(place));
   const isOpen = !closed.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);
   const identity = route.view === "conversation" ? route.id : route.view === "agent" ? route.name : "";
   const first = useRef(true);
-  useEffect(() => {
-    // Treat another view like a new page: scroll to the top and move the keyboard focus there.
-    if (!first.current) main.current?.focus({ preventScroll: true });
+  useLayoutEffect(() => {
+    // Treat another view like a new page: scroll to the top and move the keyboard focus there, unless the view has placed it.
+    if (!first.current && !main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true });
     first.current = false;
     scrollTo(0, 0);
   }, [route.view, identity]);
@@ -155,11 +182,13 @@ export function App() {
             return (
               <a key={name} href={href} class={isHere ? "is-here" : ""} aria-current={isHere ? "page" : undefined}>
                 {name}
+                {name === INBOX.name ? <OpenCount /> : null}
               </a>
             );
           })}
         </nav>
         <Connection />
+        <Shortcuts places={places} />
         <Account />
       </header>
       <main ref={main} tabIndex={-1}>

@@ -31,6 +31,10 @@ export const clockTime = (at: number): string => new Date(at).toLocaleTimeString
 /** 27 Dec 2026, 12:03, in the reader's time zone. */
 export const dateTime = (at: string): string => new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
 
+/** The same, with seconds. */
+export const exactTime = (at: string | number): string =>
+  new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" });
+
 export function bytes(value: number): string {
   if (value < 1_024) return `${value} B`;
   return value < 1_048_576 ? `${number(value / 1_024)} KiB` : `${number(value / 1_048_576)} MiB`;

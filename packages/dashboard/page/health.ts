@@ -18,6 +18,7 @@ export interface Need {
   /** The next step. Commands and files are in backticks. */
   readonly next?: string;
   readonly href?: string;
+  readonly logs?: readonly string[];
 }
 
 const isUp = (role: string): boolean => role !== "down";
@@ -97,6 +98,7 @@ export function faultsOf(view: OverviewView): readonly Need[] {
   const differ = [...differing(view)];
   const diverged: Need = {
     ...{ key: "diverged", state: "bad", title: "Data differs", what: `${plainList(differ)} data differs from the other coordinators'.` },
+    logs: differ,
     next: "A coordinator in the minority stops by itself. Keep its folder, and replace it: `triad coordinators replace ID`.",
   };
   return [...clusterFaults(view.cluster, view.sample.at), ...(differ.length === 0 ? [] : [diverged])].sort(
@@ -108,8 +110,7 @@ const sum = (samples: readonly Sample[], of: (sample: Sample) => number): number
   samples.reduce((total, sample) => total + of(sample), 0);
 
 /** Tasks that need a person, apart from the questions that the page shows. `samples` covers the last ten minutes. */
-export function tasksInNeed({ sample, parked }: OverviewView, samples: readonly Sample[]): readonly Need[] {
-  const more = sample.waiting - parked.length;
+export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]): readonly Need[] {
   const lately = (key: "failed" | "expired"): Need[] => {
     const count = sum(samples, (one) => one[key] ?? 0);
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
@@ -117,13 +118,10 @@ export function tasksInNeed({ sample, parked }: OverviewView, samples: readonly 
   };
   const fenced = sum(samples, (one) => one.fenced);
   const needs: (Need | false)[] = [
-    more > 0 && {
-      ...{ key: "parked", state: "warn", title: `${plural(more, "more task")} waiting for a person`, what: "" },
-      href: hrefs.tasks({ status: ["waiting"] }),
-    },
     sample.unplaced > 0 && {
       ...{ key: "unplaced", state: "warn", title: `${plural(sample.unplaced, "task")} without a worker` },
       what: "Every worker that could run their next step is full or down.",
+      next: "If this lasts, add workers with `triad scale workers N`, or raise the `concurrency` of the agent.",
     },
     ...lately("failed"),
     ...lately("expired"),

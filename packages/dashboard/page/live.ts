@@ -74,7 +74,8 @@ function take(event: LiveEvent): void {
     overview.set(event.data);
     heardAt = Date.now();
     freshness.set("current");
-    samples.set([...samples.value, event.data.sample].slice(-SAMPLES_KEPT));
+    // The first overview repeats the last sample of the greeting.
+    if (samples.value.at(-1)?.at !== event.data.sample.at) samples.set([...samples.value, event.data.sample].slice(-SAMPLES_KEPT));
     coordinators.learn(event.data.cluster.coordinators.map(({ http }) => http));
   } else if (event.event === "space") {
     ownSpace.set(event.data);
@@ -105,7 +106,7 @@ export async function followCluster(): Promise<void> {
     void learnReader();
     try {
       const { signal } = new AbortController();
-      for await (const event of eventsOf("/v1/events", { signal, silenceMs: SILENCE_MS })) {
+      for await (const event of eventsOf("/v1/events?brief=true", { signal, silenceMs: SILENCE_MS })) {
         if ((event as LiveEvent).event === "hello") heard = coordinators.current;
         told(event as LiveEvent);
         pauseMs = RETRY_MS;

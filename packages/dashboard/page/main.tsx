@@ -5,6 +5,8 @@ import { render } from "preact";
 import { App } from "./app.tsx";
 import { keepOut } from "./cluster.ts";
 import { followCluster } from "./live.ts";
+import { followQuestions } from "./open-questions.ts";
+import { sendNotices } from "./parts/notices.tsx";
 import { comeBack } from "./session.ts";
 
 const place = document.getElementById("page");
@@ -12,4 +14,6 @@ if (place === null) throw new Error("index.html has no #page");
 await comeBack().catch((error: unknown) => keepOut(error instanceof Error ? error.message : String(error)));
 place.textContent = "";
 render(<App />, place);
+followQuestions();
+sendNotices();
 void followCluster();

@@ -1,5 +1,5 @@
 /** Describes scores and qualities in words. Pure. */
-import { type AgentView, type CandidateScore, plural, type RouteReason, whole } from "@triad/protocol/words";
+import { type AgentView, type CandidateScore, plural, whole } from "@triad/protocol/words";
 
 /** The parts of a score with their names for people, in the order in which they are drawn. */
 export const PARTS = [
@@ -9,22 +9,6 @@ export const PARTS = [
   { key: "time", name: "time", means: "how long it takes, including its queue" },
   { key: "cost", name: "cost", means: "what it costs" },
 ] as const satisfies readonly { readonly key: keyof CandidateScore["parts"]; readonly name: string; readonly means: string }[];
-
-const REASONS: Readonly<Record<RouteReason, string>> = {
-  best: "the best score",
-  nearTie: "one of several with nearly the best score",
-  incumbent: "it was the previous agent, and no other was clearly better",
-  only: "no other agent can take it",
-  named: "it was requested by name",
-  explore: "chosen to learn how good it is",
-  ensemble: "one of several that answer together",
-  retry: "a further attempt after a failure",
-  lost: "started again after its worker was lost",
-};
-
-export function reasonInWords(reason: string): string {
-  return Object.hasOwn(REASONS, reason) ? REASONS[reason as RouteReason] : reason;
-}
 
 /** Weight of a quality's prior, in outcomes (docs/internals/theory.md). */
 const PRIOR_WEIGHT = 8;

@@ -6,9 +6,21 @@ export type Route =
   | { readonly view: "conversation"; readonly id: string; readonly task: string; readonly step: number }
   | { readonly view: "agents" }
   | { readonly view: "agent"; readonly name: string }
-  | { readonly view: "try"; readonly conversation: string }
+  /** With `task` and `step`: a new conversation that begins like that step. */
+  | { readonly view: "try"; readonly conversation: string; readonly task: string; readonly step: number }
+  | { readonly view: "inbox"; readonly agent: string }
+  | ({ readonly view: "usage" } & UsageChoice)
+  | { readonly view: "history" }
+  | { readonly view: "log"; readonly id: string }
   | { readonly view: "experiments" }
   | { readonly view: "unknown"; readonly path: string };
+
+/** An empty text stands for the default. */
+export interface UsageChoice {
+  readonly days: string;
+  readonly agent: string;
+  readonly model: string;
+}
 
 /** Decodes a word of a path. An invalid encoding leaves the word unchanged. */
 function decoded(word: string): string {
@@ -24,6 +36,7 @@ export function parseRoute(hash: string): Route {
   const [first = "", second = ""] = path.split("/").filter((word) => word !== "");
   const params = new URLSearchParams(query);
   const word = (name: string): string => params.get(name) ?? "";
+  const step = Number.parseInt(word("step"), 10) || 0;
   switch (first) {
     case "":
       return { view: "overview" };
@@ -31,11 +44,20 @@ export function parseRoute(hash: string): Route {
       return { view: "tasks", status: word("status").split(",").filter(Boolean), agent: word("agent"), q: word("q"), since: word("since") };
     case "conversations":
       if (second === "") break;
-      return { view: "conversation", id: decoded(second), task: word("task"), step: Number.parseInt(word("step"), 10) || 0 };
+      return { view: "conversation", id: decoded(second), task: word("task"), step };
     case "agents":
       return second === "" ? { view: "agents" } : { view: "agent", name: decoded(second) };
     case "try":
-      return { view: "try", conversation: word("conversation") };
+      return { view: "try", conversation: word("conversation"), task: word("task"), step };
+    case "inbox":
+      return { view: "inbox", agent: word("agent") };
+    case "usage":
+      return { view: "usage", days: word("days"), agent: word("agent"), model: word("model") };
+    case "history":
+      return { view: "history" };
+    case "logs":
+      if (second === "") break;
+      return { view: "log", id: decoded(second) };
     case "experiments":
       return { view: "experiments" };
     default:
@@ -43,7 +65,8 @@ export function parseRoute(hash: string): Route {
   return { view: "unknown", path };
 }
 
-function withQuery(path: string, values: Readonly<Record<string, string | number>>): string {
+/** Leaves out what is empty or 0. */
+export function withQuery(path: string, values: Readonly<Record<string, string | number>>): string {
   const query = new URLSearchParams(
     Object.entries(values).flatMap(([name, value]) => (value === "" || value === 0 ? [] : [[name, String(value)]])),
   );
@@ -65,5 +88,10 @@ export const hrefs = {
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,
   try: (conversation = ""): string => withQuery("#/try", { conversation }),
+  again: (task: string, step: number): string => withQuery("#/try", { task, step }),
+  inbox: (agent = ""): string => withQuery("#/inbox", { agent }),
+  usage: ({ days = "", agent = "", model = "" }: Partial<UsageChoice> = {}): string => withQuery("#/usage", { days, agent, model }),
+  history: "#/history",
+  log: (id: string): string => `#/logs/${encodeURIComponent(id)}`,
   experiments: "#/experiments",
 } as const;

@@ -4,7 +4,7 @@
  * T1: rows never move under the mouse. A visible row is updated in place, and new tasks wait above the list until the reader lets them in.
  * T2: no change is lost silently. News that arrive while a page is read are added to it. If more happened than can be kept, `isBehind` is set.
  */
-import type { TaskRow } from "@triad/protocol/words";
+import { type TaskRow, textSearch } from "@triad/protocol/words";
 
 export interface Filter {
   readonly status: readonly string[];
@@ -33,8 +33,8 @@ export function fits(row: TaskRow, { status, agent, q }: Filter): boolean {
   if (status.length > 0 && !status.includes(row.status) && !(row.queued && status.includes("running"))) return false;
   if (agent !== "" && row.firstAgent !== agent && row.lastAgent !== agent) return false;
   // Rows don't contain the answer and the facts. Matches in those appear when the list is read again.
-  const text = `${row.task}\n${row.conversation}\n${row.error?.code ?? ""}\n${row.input}`;
-  return text.toLowerCase().includes(q.toLowerCase());
+  const texts = [row.input, row.error?.code, row.error?.message, row.user, row.waitingFor?.question];
+  return textSearch(q)(`${row.task}\n${row.conversation}`, [texts.join("\n")]);
 }
 
 const isOpen = ({ status }: TaskRow): boolean => status === "queued" || status === "running" || status === "waiting";

@@ -81,7 +81,7 @@ describe("the health of a cluster", () => {
     expect(healthOf(minority).state).toBe("bad");
     expect(keysOf(minority)).toEqual(["majority"]);
     expect(keysOf(overview({ workers: 0 }))).toEqual(["workers"]);
-    expect(keysOf(overview({ sample: sample({ waiting: 2, unplaced: 1 }) }))).toEqual(["parked", "unplaced"]);
+    expect(keysOf(overview({ sample: sample({ waiting: 2, unplaced: 1 }) }))).toEqual(["unplaced"]);
     expect(keysOf(overview(), [sample({ failed: 1 }), sample({ fenced: 2 })])).toEqual(["failed", "fenced"]);
   });
 

@@ -92,26 +92,30 @@ export function peopleSuite(shared: () => PageTests): void {
       const { page } = one;
       await page.getByRole("group", { name: "clerk asks" }).waitFor();
       // The page gets no news while another person answers.
-      await page.route("**/v1/events", (route) => route.abort());
+      await page.route("**/v1/events?*", (route) => route.abort());
       await page.route("**/timeline", (route) => route.abort());
       await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, { body: { answer: "yes", by: "Ben" } });
       await answerAsAnn(page, "no");
       await page.getByText(/the question was already answered by Ben at/).waitFor();
     });
 
-    it("can be answered in the view for trying a task", async () => {
+    it("can be answered in the chat, which keeps its turns", async () => {
       await using one = await openPage(browser, `${url}/#/try`);
       const { page } = one;
-      // The skill is set here, so that the router does not have to choose.
-      await page.route("**/v1/tasks?follow=true", (route) =>
-        route.continue({ postData: JSON.stringify({ ...route.request().postDataJSON(), requires: { asking: 1 } }) }),
-      );
+      await page.getByLabel("Skills").fill("asking");
       await page.getByLabel("Input of the task").fill("pay for the ferry");
       await page.getByRole("button", { name: "Ask the team" }).click();
       await answerAsAnn(page, "yes");
       await page.getByRole("figure", { name: "Answer" }).getByText('the answer was "yes"').waitFor();
+      await page.reload();
+      await page.getByLabel("Agent", { exact: true }).fill("east");
+      await page.getByLabel("Facts").fill("walked = 41");
+      await page.getByLabel("Input of the task").fill('{"hops":1}');
+      await page.keyboard.press("Enter");
+      await page.getByText("east took hop 42").waitFor();
+      await page.getByText("answered by Ann").waitFor();
       await page.getByRole("button", { name: "New conversation" }).click();
-      await page.getByText("Continues conversation").waitFor({ state: "detached" });
+      await page.getByText("pay for the ferry").waitFor({ state: "detached" });
       expect(one.mistakes).toEqual([]);
     });
   });

@@ -72,7 +72,12 @@ export function signInSuite(shared: () => SignInTests): void {
       await signIn(page, "rita");
       await page.getByRole("heading", { name: "acme", level: 1 }).waitFor();
       await page.getByText("May secret-of-acme?").waitFor();
-      expect(await page.getByRole("navigation", { name: "Views" }).getByRole("link").allTextContents()).toEqual(["Overview", "Tasks"]);
+      expect(await page.getByRole("navigation", { name: "Views" }).getByRole("link").allTextContents()).toEqual([
+        "Overview",
+        expect.stringMatching(/^Inbox/),
+        "Tasks",
+        "Usage",
+      ]);
       expect(await page.getByRole("main").getByRole("button").count()).toBe(0);
       expect(await page.getByRole("main").getByRole("textbox").count()).toBe(0);
       expect(await violations(page)).toEqual([]);

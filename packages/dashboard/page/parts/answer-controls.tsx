@@ -1,13 +1,13 @@
-/** The buttons or the text field with which a person answers a question. */
-import type { WaitingView } from "@triad/protocol/words";
-import { useState } from "preact/hooks";
-import { answerKind } from "../answer-kind.ts";
+/** The buttons, the text field or the form with which a person answers a question. */
+import type { Json, WaitingView } from "@triad/protocol/words";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type AnswerKind, answerKind } from "../answer-kind.ts";
+import { formFields, formValue } from "../form-fields.ts";
 import { Aimed } from "./aimed.tsx";
+import { useDraft } from "./use-draft.ts";
+import { ValueForm } from "./value-form.tsx";
 
 export type Word = { readonly answer: string } | { readonly done: unknown } | { readonly repeat: true };
-
-/** Typed but unsent answers. They are still there when the reader comes back to the question. */
-const drafts = new Map<string, string>();
 
 export interface AnswerControlsProps {
   /** Names the question in this page. */
@@ -18,20 +18,72 @@ export interface AnswerControlsProps {
   readonly onMissed: () => void;
 }
 
-export function AnswerControls({ name, waiting, isOpen, send, onMissed }: AnswerControlsProps) {
+export function AnswerControls(props: AnswerControlsProps) {
+  const { name, waiting, isOpen, send, onMissed } = props;
   const kind = answerKind(waiting);
+  const fields = formFields(waiting.schema);
   return (
     <Aimed label="Answer" isOn={isOpen} onMissed={onMissed}>
       {kind.kind === "buttons" ? (
-        kind.choices.map((choice) => (
-          <button key={choice.name} type="button" class="choice" dir="auto" onClick={() => send({ done: choice.value }, choice.name)}>
-            {choice.name}
+        <Choices {...props} choices={kind.choices} />
+      ) : fields.length > 0 ? (
+        <ValueForm {...{ name, fields, isOpen }} send={(done) => send({ done }, JSON.stringify(done))}>
+          <button type="submit" class="choice">
+            Answer
           </button>
-        ))
+        </ValueForm>
       ) : (
         <TextAnswer name={name} kind={kind.kind} isOpen={isOpen} send={send} />
       )}
     </Aimed>
+  );
+}
+
+/** While arguments are being changed, there is no "yes": it would approve the unchanged ones. */
+function Choices({
+  name,
+  waiting: { tool },
+  isOpen,
+  send,
+  choices,
+}: AnswerControlsProps & Omit<Extract<AnswerKind, { kind: "buttons" }>, "kind">) {
+  const [isChanging, setIsChanging] = useState<boolean>();
+  const place = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (isChanging !== undefined) place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
+  }, [isChanging]);
+  const fields = formFields(tool?.schema, tool?.arguments);
+  const approve = (changed: Json): void => {
+    const text = JSON.stringify(changed);
+    if (text === JSON.stringify(formValue(fields, new Map()))) send({ done: "yes" }, "yes");
+    else send({ done: { arguments: changed } }, `yes, with ${text}`);
+  };
+  return (
+    <div ref={place} class="choices">
+      {isChanging === true ? (
+        <ValueForm {...{ name, fields, isOpen }} send={approve}>
+          <button type="submit" class="choice">
+            Approve with these arguments
+          </button>
+          <button type="button" onClick={() => setIsChanging(false)}>
+            Back
+          </button>
+        </ValueForm>
+      ) : (
+        <>
+          {choices.map((choice) => (
+            <button key={choice.name} type="button" class="choice" dir="auto" onClick={() => send({ done: choice.value }, choice.name)}>
+              {choice.name}
+            </button>
+          ))}
+          {fields.length === 0 ? null : (
+            <button type="button" data-change onClick={() => setIsChanging(true)}>
+              Change arguments
+            </button>
+          )}
+        </>
+      )}
+    </div>
   );
 }
 
@@ -40,12 +92,9 @@ interface TextAnswerProps extends Pick<AnswerControlsProps, "name" | "isOpen" | 
 }
 
 function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
-  const [text, setText] = useState(drafts.get(name) ?? "");
+  const [draft, type] = useDraft(name);
+  const text = draft.get("answer") ?? "";
   const isDoubt = kind === "doubt";
-  const type = (typed: string): void => {
-    drafts.set(name, typed);
-    setText(typed);
-  };
   const submit = (event: Event): void => {
     event.preventDefault();
     if (isOpen && text.trim() !== "") send({ answer: text }, text);
@@ -61,7 +110,7 @@ function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
         inputMode={kind === "number" ? "decimal" : "text"}
         value={text}
         readOnly={!isOpen}
-        onInput={(event) => type(event.currentTarget.value)}
+        onInput={(event) => type("answer", event.currentTarget.value)}
       />
       <button type="submit" disabled={text.trim() === ""}>
         {isDoubt ? "Use this result" : "Answer"}

@@ -7,13 +7,15 @@ import { personName } from "../person.ts";
 import { questionEnd } from "../question-end.ts";
 import { useMay } from "../reader.ts";
 import type { ShownStep } from "../step-times.ts";
+import { Due } from "./ago.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
 import { LongText } from "./long-text.tsx";
+import { NamedValues } from "./named-values.tsx";
 import { Progress } from "./progress.tsx";
 import { Failed } from "./states.tsx";
 import { useAnswer } from "./use-answer.ts";
 import { useChanges } from "./use-changes.ts";
-import { idempotencyKey, useSending } from "./use-sending.ts";
+import { idempotencyKey, type Sent, useSending } from "./use-sending.ts";
 
 /** A longer question gets a box of its own. */
 const LINE_LENGTH = 400;
@@ -23,13 +25,17 @@ export interface Asked {
   readonly task: string;
   readonly waiting: WaitingView;
   /** The task's input and address, where the view does not show the task itself. */
-  readonly about?: { readonly text: string; readonly href: string };
+  readonly about?: { readonly text: string; readonly href: string; readonly user?: string | undefined };
+  /** If the task's own deadline counts too. */
+  readonly dueAt?: string | undefined;
 }
 
 export interface QuestionProps extends Asked {
   readonly name: string;
   /** Whether the view's latest data has this question. If not, it may be over. */
   readonly isListed: boolean;
+  /** Gets what became of the reader's answer, also if the question is no longer shown by then. */
+  readonly onSent?: (sent: Sent) => void;
 }
 
 /** How the question ended without this reader. Reads the step only if the view's data no longer has the question. */
@@ -45,15 +51,15 @@ const isFinal = (error: unknown): boolean =>
   error instanceof RequestError && (error.code === "TRIAD_EFFECT_NOT_WAITING" || error.code === "TRIAD_TASK_NOT_FOUND");
 
 /** If the cluster did not refuse the answer, only its confirmation may be missing. */
-function refusalOf(said: string, error: unknown): string {
+export function refusalOf(said: string, error: unknown): string {
   const isRefused = error instanceof RequestError && error.status >= 400 && error.status < 500;
   return isRefused
     ? `Your answer “${textOf(said)}” was not stored.`
     : `It is not known whether your answer “${textOf(said)}” was stored. You can answer again: only one answer counts.`;
 }
 
-function useAnswering({ task, waiting: { n, step, member, questionId } }: QuestionProps) {
-  const { sent, send, miss } = useSending();
+function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }: QuestionProps) {
+  const { sent, send, miss } = useSending(onSent);
   const answer = (word: Word, said: string): void => {
     const by = personName.value.trim();
     const question = { step, member, ...(questionId === undefined ? {} : { questionId }) };
@@ -64,7 +70,7 @@ function useAnswering({ task, waiting: { n, step, member, questionId } }: Questi
 }
 
 export function Question(props: QuestionProps) {
-  const { waiting, name, about } = props;
+  const { task, waiting, name, about, dueAt: until = waiting.until } = props;
   const { sent, answer, miss } = useAnswering(props);
   // The reader's own answer may be in the view's data before the cluster has confirmed it.
   const end = useEnd(props, sent.state === "sending" || sent.state === "stored");
@@ -72,24 +78,44 @@ export function Question(props: QuestionProps) {
   const mayAnswer = useMay("answer");
   const isAnswered = sent.state === "sending" || sent.state === "stored" || (sent.state === "refused" && isFinal(sent.error));
   const isOpen = end === undefined && !isAnswered;
-  const { agent, until, input, question } = waiting;
-  const text = questionWords(waiting);
+  const { agent, input, question, tool } = waiting;
+  // The first line of an approval has the arguments as JSON. They are shown one by one instead.
+  const text =
+    tool === undefined ? questionWords(waiting) : questionWords(waiting).replace(/^[^\n]*/, () => `May the tool “${tool.name}” be called?`);
   const isLong = text.length > LINE_LENGTH;
   return (
-    <fieldset class={`question ${isOpen ? "" : "is-over"}`} aria-labelledby={label}>
+    <fieldset
+      class={`question ${isOpen ? "" : "is-over"}`}
+      aria-labelledby={label}
+      aria-describedby={about && `${label}-about`}
+      tabIndex={-1}
+    >
       {about === undefined ? null : (
-        <p class="question-about" dir="auto">
-          <a href={about.href}>{about.text}</a>
-        </p>
+        <div id={`${label}-about`}>
+          <p class="question-about" dir="auto">
+            <a href={about.href}>{about.text}</a>
+          </p>
+          <small class="quiet">
+            Task <code>{task}</code>
+            {about.user === undefined ? null : (
+              <>
+                {" "}
+                for <bdi>{about.user}</bdi>
+              </>
+            )}
+          </small>
+        </div>
       )}
       <p id={label} class="question-text" dir="auto">
-        <strong>{agent} asks:</strong> {isLong ? "" : text}
+        <strong>{agent} asks:</strong> <bdi>{isLong ? "" : text}</bdi>
       </p>
       {isLong ? <LongText text={text} label="Question" /> : null}
       {question !== undefined || input === undefined ? null : <LongText text={input} label="Input of the call" />}
+      {tool === undefined ? null : <NamedValues of={tool.arguments} />}
       {until === undefined ? null : (
         <p class="quiet">
-          It waits until <time dateTime={until}>{dateTime(until)}</time>.
+          It waits until <time dateTime={until}>{dateTime(until)}</time> (<Due at={until} />
+          ).
         </p>
       )}
       <div class="decision">

@@ -2,18 +2,20 @@
  * Lists open questions to people. A question keeps its place when it is over, until the reader leaves the view or removes it: otherwise the next one would come
  * to stand where somebody is about to click.
  */
-import { plural, type TaskRow } from "@triad/protocol/words";
+import { type OpenQuestion, plural } from "@triad/protocol/words";
 import { useRef, useState } from "preact/hooks";
+import { urgent } from "../open-questions.ts";
 import { personName, setPersonName } from "../person.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
 import { useStore } from "../store.ts";
 import { type Asked, Question } from "./question.tsx";
+import { Failed } from "./states.tsx";
 
 /** With so many questions in the list, further ones wait until the reader removes those that are over. */
 const SHOWN_MAX = 50;
 
-function Name() {
+export function Name() {
   const name = useStore(personName);
   return (
     <label class="person">
@@ -30,19 +32,20 @@ function Name() {
   );
 }
 
-/** The questions of tasks that wait for people, with the tasks' inputs. */
-export function askedIn(rows: readonly TaskRow[]): readonly Asked[] {
-  return rows.flatMap(({ task, conversation, input, waitingFor, alsoWaitingFor = [] }) =>
-    [waitingFor ?? [], alsoWaitingFor].flat().map((waiting) => ({
-      ...{ task, waiting },
-      about: { text: input || task, href: hrefs.conversation(conversation, task) },
-    })),
-  );
+export function askedOf({ task, conversation, input, user, dueAt, waiting }: OpenQuestion): Asked {
+  return { task, waiting, dueAt, about: { text: input || task, href: hrefs.conversation(conversation, task), user } };
 }
 
-const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string => [task, step, member, n, questionId].join("/");
+export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string =>
+  [task, step, member, n, questionId].join("/");
 
-export function Questions({ of: open }: { readonly of: readonly Asked[] }) {
+interface QuestionsProps {
+  readonly of: readonly Asked[];
+  /** These are only the most urgent questions. One that is no longer among them may still be open. */
+  readonly isPart?: boolean;
+}
+
+export function Questions({ of: open, isPart = false }: QuestionsProps) {
   const mayAnswer = useMay("answer");
   const kept = useRef(new Map<string, Asked>());
   const [, setRemovals] = useState(0);
@@ -69,10 +72,27 @@ export function Questions({ of: open }: { readonly of: readonly Asked[] }) {
       {gone.length === 0 ? null : (
         <p>
           <button type="button" onClick={remove}>
-            Remove {plural(gone.length, "answered question")}
+            Remove {plural(gone.length, isPart ? "answered or less urgent question" : "answered question")}
           </button>
         </p>
       )}
     </div>
+  );
+}
+
+/** The most urgent questions of all tasks, and the way to the others. */
+export function UrgentQuestions() {
+  const { questions, total, error } = useStore(urgent);
+  const more = total - questions.length;
+  return (
+    <>
+      <Questions of={questions.map(askedOf)} isPart={more > 0} />
+      {more > 0 ? (
+        <p>
+          <a href={hrefs.inbox()}>{plural(more, "more question")} in the inbox</a>
+        </p>
+      ) : null}
+      {error === undefined ? null : <Failed error={error} note="The open questions can't be read now." />}
+    </>
   );
 }

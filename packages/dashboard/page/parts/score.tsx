@@ -1,7 +1,7 @@
 /** Shows the candidates of a routing decision. Each score is a bar of its parts: positive ones to the right, negative ones to the left. */
-import type { CandidateScore } from "@triad/protocol/words";
+import { type CandidateScore, reasonInWords } from "@triad/protocol/words";
 import { number } from "../format.ts";
-import { PARTS, reasonInWords } from "../quality-words.ts";
+import { PARTS } from "../quality-words.ts";
 import { AgentLink } from "./agent-link.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
 

@@ -9,8 +9,9 @@ export interface ScrollBoxProps {
 
 export function ScrollBox({ label, class: name = "wide-table", children }: ScrollBoxProps) {
   return (
-    <section class={name} tabIndex={0} aria-label={`${label}, scrolls`}>
+    // biome-ignore lint/a11y/useSemanticElements: a region would be a landmark, and a page has many boxes with the same label
+    <div role="group" class={name} tabIndex={0} aria-label={`${label}, scrolls`}>
       {children}
-    </section>
+    </div>
   );
 }

@@ -1,9 +1,18 @@
 /** Lists what a step did on a time line: model calls, tools, questions and failed attempts. */
-import { type AttemptView, answererOf, type CalledView, type EffectView, effectKind, effectWords } from "@triad/protocol/words";
+import {
+  type AttemptView,
+  answererOf,
+  type CalledView,
+  type EffectView,
+  effectKind,
+  effectWords,
+  modelCallWords,
+} from "@triad/protocol/words";
 import { bytes, duration, shortId, usd, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
 import type { StepAction, StepTimes } from "../step-times.ts";
 import { LongText } from "./long-text.tsx";
+import { ModelCall } from "./model-call.tsx";
 import { Badge } from "./status.tsx";
 
 const STATES = {
@@ -43,14 +52,20 @@ function Called({ call: { task, conversation, status, costUsd } }: { readonly ca
   );
 }
 
-function EffectText({ effect }: { readonly effect: EffectView }) {
-  const { input, output } = effectWords(effect);
+const isChat = (effect: EffectView): boolean => effectKind(effect).operation === "chat";
+
+function EffectText({ effect, times }: { readonly effect: EffectView; readonly times: StepTimes }) {
+  const chat = isChat(effect) ? modelCallWords(effect) : undefined;
+  const effects = chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
+  const before = effects.findLast((one) => one.member === effect.member && one.n < effect.n && isChat(one));
+  const { input, output } = chat === undefined ? effectWords(effect) : { input: "", output: "" };
   const { error, outputBytes, call } = effect;
   const { labels } = effectKind(effect);
   const answerer = answererOf(effect);
   return (
     <>
       {call === undefined ? null : <Called call={call} />}
+      {chat === undefined ? null : <ModelCall call={chat} before={before && modelCallWords(before)} />}
       {input === "" ? null : <LongText text={input} label={labels.input} isSmall />}
       {output === "" ? null : (
         <>
@@ -124,7 +139,7 @@ export function StepActions({ times }: { readonly times: StepTimes }) {
               {word === "done" ? null : <Badge tone={tone}>{word}</Badge>} <Figures action={action} />
             </p>
             <Place action={action} times={times} />
-            {"effect" in action ? <EffectText effect={action.effect} /> : <AttemptText attempt={action.attempt} />}
+            {"effect" in action ? <EffectText effect={action.effect} times={times} /> : <AttemptText attempt={action.attempt} />}
           </li>
         );
       })}

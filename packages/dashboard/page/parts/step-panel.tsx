@@ -1,7 +1,9 @@
 /** The details of a step, also of a running or failed one: what it waits for, its actions, results and changed facts, why this agent got it, and its prompt. */
 import { type StepDetailView, verdictWords } from "@triad/protocol/words";
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { bytes, duration, number, percent, plural, usd, whole } from "../format.ts";
+import { useMay } from "../reader.ts";
+import { hrefs } from "../route.ts";
 import { isCommitted, type ShownStep, type StepTimes, timesOf } from "../step-times.ts";
 import { AgentLink } from "./agent-link.tsx";
 import { Ago } from "./ago.tsx";
@@ -195,14 +197,19 @@ export function StepPanel({ task, step, version, onClose }: StepPanelProps) {
   const detail = useAnswer<ShownStep>(`/v1/tasks/${encodeURIComponent(task)}/steps/${step}`, version);
   useEffect(() => {
     const close = (event: KeyboardEvent): void => {
-      if (event.key === "Escape") location.hash = onClose;
+      if (event.key === "Escape" && document.querySelector("dialog[open]") === null) location.hash = onClose;
     };
     addEventListener("keydown", close);
     return () => removeEventListener("keydown", close);
   }, [onClose]);
   const { value } = detail;
+  const panel = useRef<HTMLElement>(null);
+  // Whoever came by a link goes on here. The arrow keys of the lanes keep the focus.
+  useEffect(() => {
+    if (!document.activeElement?.closest(".lanes")) panel.current?.focus({ preventScroll: true });
+  }, []);
   return (
-    <aside class="card step-panel" aria-labelledby="step-title" tabIndex={0}>
+    <aside ref={panel} class="card step-panel" aria-labelledby="step-title" tabIndex={0}>
       <header class="panel-head">
         <h2 id="step-title">
           Step {step} {value === undefined ? null : <StateBadge step={value} />}
@@ -231,6 +238,12 @@ function Shown({ step }: { readonly step: ShownStep }) {
           <code>{step.error.code}</code> {step.error.message}
         </p>
       )}
+      {useMay("submit") ? (
+        <p class="step-again">
+          <a href={hrefs.again(step.task, step.n)}>Try this step again</a>{" "}
+          <span class="quiet">in a new conversation, with another input, agent or facts</span>
+        </p>
+      ) : null}
       <section>
         <h3>What it did</h3>
         <StepActions times={times} />

@@ -1,5 +1,7 @@
-/** Sets the title and the icon of the browser's tab. They show trouble, also when the reader looks at another tab. */
+/** Sets the title and the icon of the browser's tab. They show trouble and the number of open questions, also when the reader looks at another tab. */
 import { useEffect } from "preact/hooks";
+import { urgent } from "../open-questions.ts";
+import { useStore } from "../store.ts";
 import { useHealth } from "./use-health.ts";
 
 /** The icon's colour in index.html, and those for trouble. */
@@ -11,9 +13,10 @@ const picture = icon?.href ?? "";
 
 export function TabTitle({ title }: { readonly title: string }) {
   const { state = "ok", word = "" } = useHealth() ?? {};
+  const asked = useStore(urgent, ({ total }) => total);
   useEffect(() => {
-    document.title = `${state === "ok" ? "" : `${word} · `}${title} · Triad`;
-  }, [title, state, word]);
+    document.title = `${asked === 0 ? "" : `(${asked}) `}${state === "ok" ? "" : `${word} · `}${title} · Triad`;
+  }, [title, state, word, asked]);
   useEffect(() => {
     if (icon !== null) icon.href = picture.replaceAll(CALM, COLOURS[state]);
   }, [state]);

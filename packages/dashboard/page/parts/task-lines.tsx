@@ -15,7 +15,7 @@ import { idempotencyKey, useSending } from "./use-sending.ts";
 const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
 
 /** A button that changes a task with one request. */
-function Change({ name, method, path }: { readonly name: string; readonly method: "POST" | "DELETE"; readonly path: string }) {
+export function Change({ name, method, path }: { readonly name: string; readonly method: "POST" | "DELETE"; readonly path: string }) {
   const { sent, send, miss } = useSending();
   const may = useMay("submit");
   const change = (): void => send(name, path, method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method });
@@ -33,7 +33,7 @@ function Change({ name, method, path }: { readonly name: string; readonly method
   );
 }
 
-function Asked({ conversation, task, asked }: { readonly conversation: string; readonly task: string; readonly asked: AskedView }) {
+export function Asked({ conversation, task, asked }: { readonly conversation: string; readonly task: string; readonly asked: AskedView }) {
   const { agent, step, answer, endedAt } = asked;
   const answerer = answererOf(asked);
   const by = answerer === undefined ? "" : ` by ${answerer}`;

@@ -24,16 +24,20 @@ export interface Sending {
 /** A request with this key counts once, even if it is sent again after a broken connection. */
 export const idempotencyKey = (): string => mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
 
-export function useSending(): Sending {
+export function useSending(onSent?: (sent: Sent) => void): Sending {
   const [sent, setSent] = useState<Sent>({ state: "not" });
+  const end = (how: Sent): void => {
+    setSent(how);
+    onSent?.(how);
+  };
   const send: Sending["send"] = (said, path, options) => {
     setSent({ state: "sending", said, isSlow: false });
     const slow = setTimeout(() => setSent({ state: "sending", said, isSlow: true }), SLOW_MS);
     ask<TaskView>(path, options)
       .finally(() => clearTimeout(slow))
       .then(
-        () => setSent({ state: "stored", said }),
-        (error: unknown) => setSent({ state: "refused", said, error }),
+        () => end({ state: "stored", said }),
+        (error: unknown) => end({ state: "refused", said, error }),
       );
   };
   return { sent, send, miss: () => setSent({ state: "missed" }) };

@@ -2,6 +2,7 @@
 import type { VersionView } from "@triad/protocol/words";
 import { duration, number, usd, whole } from "../format.ts";
 import { Columns } from "./columns.tsx";
+import { Operation } from "./operation.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
 import { useAnswer } from "./use-answer.ts";
 
@@ -44,7 +45,15 @@ function Row({ one }: { readonly one: VersionView }) {
     <tr>
       <td>
         <code>{one.version.slice(0, 12)}</code>
-        {one.current ? " (current)" : ""}
+        {one.current ? " (current)" : ""}{" "}
+        <Operation
+          name="Give it all tasks"
+          title={`Give all tasks to version ${one.version.slice(0, 12)}`}
+          means="New tasks go to this version from now on. The workers of other versions keep running."
+          path={`/v1/versions/${encodeURIComponent(one.version)}/share`}
+          body={{ share: 1 }}
+          isOffered={one.share < 1 && one.workers.length > 0}
+        />
       </td>
       <td class="num">{number(100 * one.share)} %</td>
       <td>{one.workers.length === 0 ? NOTHING : one.workers.join(", ")}</td>

@@ -1,4 +1,19 @@
-/** A text whose parts in backticks are commands or files. They are shown as code. */
+/** A text whose parts in backticks are commands or files. They are shown as code, and can be copied. */
+import { CopyButton } from "./copy-id.tsx";
+
 export function WithCode({ text }: { readonly text: string }) {
-  return <>{text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))}</>;
+  return (
+    <>
+      {text.split("`").map((part, i) =>
+        i % 2 === 0 ? (
+          part
+        ) : (
+          <span key={part}>
+            <code>{part}</code>
+            <CopyButton text={part} what="the text" />
+          </span>
+        ),
+      )}
+    </>
+  );
 }

@@ -3,8 +3,11 @@ import type { ClusterView, OverviewView as Overview, Sample } from "@triad/proto
 import { duration, number, plural, whole } from "../format.ts";
 import { differing, faultsOf, type Health, isCompared, type Need, tasksInNeed } from "../health.ts";
 import { freshness, link, overview, ownSpace, samples } from "../live.ts";
+import { Ago } from "../parts/ago.tsx";
 import { CopyButton } from "../parts/copy-id.tsx";
-import { askedIn, Questions } from "../parts/questions.tsx";
+import { LogLinks } from "../parts/log-links.tsx";
+import { Operation } from "../parts/operation.tsx";
+import { UrgentQuestions } from "../parts/questions.tsx";
 import { type Series, Spark } from "../parts/spark.tsx";
 import { Empty, Failed, Loading } from "../parts/states.tsx";
 import { Badge, Shape } from "../parts/status.tsx";
@@ -47,7 +50,7 @@ function Needs({ of: needs }: { readonly of: readonly Need[] }) {
   if (needs.length === 0) return null;
   return (
     <ul>
-      {needs.map(({ key, state, title, what, next, href }) => (
+      {needs.map(({ key, state, title, what, next, href, logs = [] }) => (
         <li key={key} class={`need is-${state}`}>
           <Shape tone={state} size={16} />
           <div>
@@ -58,6 +61,7 @@ function Needs({ of: needs }: { readonly of: readonly Need[] }) {
                 <WithCode text={next} />
               </p>
             )}
+            <LogLinks of={logs} />
           </div>
         </li>
       ))}
@@ -71,7 +75,7 @@ function Attention({ view, known }: { readonly view: Overview; readonly known: r
     <section class="needs" aria-labelledby="needs">
       <h2 id="needs">Needs attention</h2>
       <Needs of={faultsOf(view)} />
-      <Questions of={askedIn(view.parked)} />
+      <UrgentQuestions />
       <Needs of={tasksInNeed(view, known)} />
     </section>
   );
@@ -161,10 +165,10 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
           unit={ms}
         />
         <Figure
-          name="Running"
+          name="Open"
           value={whole(sample.open)}
-          note="open tasks"
-          href={hrefs.tasks({ status: ["running"] })}
+          note="tasks that run, wait or are queued"
+          href={hrefs.tasks({ status: ["queued", "running", "waiting"] })}
           series={OPEN}
           unit={whole}
         />
@@ -235,6 +239,11 @@ function CoordinatorCard({ view, one }: { readonly view: Overview; readonly one:
           )}
         </Fact>
         <Fact name="pid">{one.pid === null ? "not known yet" : one.pid}</Fact>
+        {one.startedAt === undefined || isDown ? null : (
+          <Fact name="started">
+            <Ago at={one.startedAt} />
+          </Fact>
+        )}
         <Fact name="address">
           <a href={one.http}>{one.http.replace(/^https?:\/\//, "")}</a>
         </Fact>
@@ -249,6 +258,9 @@ function CoordinatorCard({ view, one }: { readonly view: Overview; readonly one:
           )}
         </Fact>
       </dl>
+      <p class="field-line">
+        <LogLinks of={[one.id]} />
+      </p>
     </article>
   );
 }
@@ -268,7 +280,23 @@ function WorkerCard({ one, lagMs }: { readonly one: ClusterView["workers"][numbe
         <Fact name="loop lag">{lagMs === undefined ? "unknown" : duration(lagMs)}</Fact>
         <Fact name="pid">{one.pid}</Fact>
         {one.version === undefined ? null : <Fact name="version">{one.version.slice(0, 12)}</Fact>}
+        {one.downSince === undefined ? null : (
+          <Fact name={one.lost === true ? "lost" : "stopped"}>
+            <Ago at={one.downSince} />
+          </Fact>
+        )}
       </dl>
+      <div class="field-line">
+        <LogLinks of={[one.id]} />
+        <Operation
+          name="Drain"
+          title={`Drain worker ${one.id}`}
+          means="It gets no new steps, and stops when its running steps have ended."
+          path={`/v1/workers/${encodeURIComponent(one.id)}/drain`}
+          body={{}}
+          isOffered={one.state === "up"}
+        />
+      </div>
     </article>
   );
 }

@@ -1,10 +1,8 @@
 /** The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and updates without moving rows under the mouse. */
-import type { AgentView, TaskListView, TaskRow } from "@triad/protocol/words";
-import { TASK_STATUSES } from "@triad/protocol/words";
+import type { AgentView, TaskRow, TaskView } from "@triad/protocol/words";
+import { questionWords, TASK_STATUSES } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { ask } from "../cluster.ts";
 import { duration, plural, usd, whole } from "../format.ts";
-import { onTasks } from "../live.ts";
 import { Ago } from "../parts/ago.tsx";
 import { Columns } from "../parts/columns.tsx";
 import { Id } from "../parts/copy-id.tsx";
@@ -12,112 +10,23 @@ import { GoesOn } from "../parts/goes-on.tsx";
 import { Empty, Failed, Loading } from "../parts/states.tsx";
 import { Shape, TaskStatus, toneOf } from "../parts/status.tsx";
 import { useAnswer } from "../parts/use-answer.ts";
+import { useKeys } from "../parts/use-keys.ts";
 import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, heardMore, letIn, NO_ROWS, type Rows, withNews, withPage } from "../task-rows.ts";
+import { type Filter, letIn } from "../task-rows.ts";
+import { AllMatching } from "../tasks/all-matching.tsx";
+import { SPANS } from "../tasks/task-query.ts";
+import { type Position, useRows } from "../tasks/use-rows.ts";
 import { windowOf } from "../virtual-rows.ts";
 
-const PAGE = 100;
 /** The next page is read when fewer rows than this are left below. */
 const ROWS_AHEAD = 30;
 /** The address is updated when nothing was typed for this long. */
 const TYPING_MS = 250;
-/** A list younger than this may be read again without asking the reader. */
-const FRESH_MS = 3_000;
 /** Below this width a row has two lines. The stylesheet has the same limit. */
 const NARROW = "(max-width: 720px)";
+const NOTE_LENGTH = 200;
 const ROW_HEIGHT = { wide: 45, narrow: 82 } as const;
-
-const HOUR = 3_600_000;
-/** Time spans of the list, by their word in the address. */
-const SPANS: Readonly<Record<string, { readonly ms: number; readonly name: string }>> = {
-  "1h": { ms: HOUR, name: "last hour" },
-  "1d": { ms: 24 * HOUR, name: "last 24 hours" },
-  "7d": { ms: 168 * HOUR, name: "last 7 days" },
-};
-
-interface Paging {
-  readonly state: "loading" | "more" | "end" | "failed";
-  readonly next: string | undefined;
-  readonly error?: unknown;
-}
-
-function pathOf({ status, agent, q, since = "" }: Filter, after: string | undefined): string {
-  const query = new URLSearchParams({ limit: String(PAGE) });
-  if (status.length > 0) query.set("status", status.join(","));
-  if (agent !== "") query.set("agent", agent);
-  if (q !== "") query.set("q", q);
-  const spanMs = SPANS[since]?.ms;
-  if (spanMs !== undefined) query.set("from", new Date(Date.now() - spanMs).toISOString());
-  if (after !== undefined) query.set("after", after);
-  return `/v1/tasks?${query}`;
-}
-
-/** A page that is being read, and the news that arrived meanwhile, which may be newer than the page. */
-interface Reading {
-  readonly controller: AbortController;
-  heard: ReadonlyMap<string, TaskRow>;
-  more: boolean;
-}
-
-/** The rows that fit a filter: read page by page and updated by news. */
-function useRows(filter: Filter) {
-  const [rows, setRows] = useState<Rows>(NO_ROWS);
-  const [paging, setPaging] = useState<Paging>({ state: "loading", next: undefined });
-  const [version, setVersion] = useState(0);
-  const key = `${filter.status.join(",")} ${filter.agent} ${filter.q} ${filter.since} ${version}`;
-  const reading = useRef<Reading | undefined>(undefined);
-  const begunAt = useRef(0);
-  const [begun, setBegun] = useState(0);
-  const read = (after: string | undefined): void => {
-    reading.current?.controller.abort();
-    const own: Reading = { controller: new AbortController(), heard: new Map(), more: false };
-    const { signal } = own.controller;
-    reading.current = own;
-    if (after === undefined) begunAt.current = performance.now();
-    setPaging({ state: "loading", next: after });
-    ask<TaskListView>(pathOf(filter, after), { signal }).then(
-      ({ tasks, next }) => {
-        if (signal.aborted) return;
-        reading.current = undefined;
-        setRows((before) => {
-          const base = after === undefined ? NO_ROWS : before;
-          const known = { ...base, isBehind: base.isBehind || own.more };
-          return withPage(known, tasks, next === undefined, [...own.heard.values()], filter);
-        });
-        setPaging({ state: next === undefined ? "end" : "more", next });
-        if (after === undefined) setBegun((before) => before + 1);
-      },
-      (error: unknown) => {
-        if (signal.aborted) return;
-        reading.current = undefined;
-        // Rows of the previous filter must not be shown as this one's.
-        if (after === undefined) setRows(NO_ROWS);
-        setPaging({ state: "failed", next: after, error });
-      },
-    );
-  };
-  const readAnew = (): void => setVersion((before) => before + 1);
-  useEffect(() => {
-    read(undefined);
-    return () => reading.current?.controller.abort();
-  }, [key]);
-  useEffect(
-    () =>
-      onTasks((news, more) => {
-        const own = reading.current;
-        if (own !== undefined) own.heard = heardMore(own.heard, news);
-        if (news.length > 0) setRows((before) => withNews(before, news, filter));
-        if (!more) return;
-        // The stream and the list have both just begun, so nobody has the mouse on a row yet.
-        if (news.length === 0 && performance.now() - begunAt.current < FRESH_MS) return readAnew();
-        if (own !== undefined) own.more = true;
-        setRows((before) => ({ ...before, isBehind: true }));
-      }),
-    [key],
-  );
-  return { rows, setRows, paging, begun, readOn: () => read(paging.next), readAnew };
-}
 
 /** The filter's text while it is typed. The address is updated when typing pauses, and other changes of the address are taken over. */
 function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
@@ -227,9 +136,21 @@ function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) 
         <a href={href} title={row.input} dir="auto">
           {row.input === "" ? "(empty)" : row.input}
         </a>
-        {row.error === undefined ? null : <span class="tone-bad error-code"> {row.error.code}</span>} <GoesOn of={row} />
+        {row.error === undefined ? null : (
+          <span class="tone-bad row-note" title={`${row.error.code}: ${row.error.message}`} dir="auto">
+            {row.error.message || row.error.code}
+          </span>
+        )}
+        {row.waitingFor === undefined ? null : (
+          <span class="quiet row-note" dir="auto">
+            {questionWords(row.waitingFor).slice(0, NOTE_LENGTH)}
+          </span>
+        )}{" "}
+        <GoesOn of={row} />
       </td>
-      <td class="col-agent">{via ?? "–"}</td>
+      <td class="col-agent" title={via ?? ""}>
+        {via ?? "–"}
+      </td>
       <td class="col-steps">{plural(row.steps, "step")}</td>
       <td class="col-took num">{took === undefined ? "–" : duration(took)}</td>
       <td class="col-cost num">{row.usage === undefined ? "–" : usd(row.usage.costUsd)}</td>
@@ -257,20 +178,36 @@ function useNarrow(): boolean {
 interface TableProps {
   readonly rows: readonly TaskRow[];
   readonly isWhole: boolean;
-  /** How often the list was started. A list that was read again may have the same length, and its next page must still be read. */
-  readonly begun: number;
+  readonly position: Position;
   readonly onNearEnd: () => void;
 }
 
-function Table({ rows, isWhole, begun, onNearEnd }: TableProps) {
+const taskOf = (element: Element | null): string | undefined => element?.closest("tr")?.dataset["task"];
+
+function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
   const box = useRef<HTMLDivElement>(null);
-  const [sight, setSight] = useState({ scrolled: 0, height: 600 });
+  const [sight, setSight] = useState({ scrolled: position.scrolled, height: 600 });
   const rowHeight = ROW_HEIGHT[useNarrow() ? "narrow" : "wide"];
   const look = (): void => {
     const element = box.current;
-    if (element !== null) setSight({ scrolled: element.scrollTop, height: element.clientHeight });
+    if (element === null) return;
+    position.scrolled = element.scrollTop;
+    setSight({ scrolled: element.scrollTop, height: element.clientHeight });
   };
-  useLayoutEffect(look, []);
+  const links = (): HTMLElement[] => [...(box.current?.querySelectorAll<HTMLElement>(".col-input a") ?? [])];
+  useLayoutEffect(() => {
+    box.current?.scrollTo(0, position.scrolled);
+    links()
+      .find((link) => taskOf(link) === position.task)
+      ?.focus({ preventScroll: true });
+    position.task = "";
+    look();
+  }, []);
+  const move = (by: number): void => {
+    const at = links().findIndex((link) => taskOf(link) === taskOf(document.activeElement));
+    links()[at < 0 ? Math.ceil(sight.scrolled / rowHeight) - first : at + by]?.focus();
+  };
+  useKeys((key) => (key === "j" ? () => move(1) : key === "k" ? () => move(-1) : undefined));
   useEffect(() => {
     addEventListener("resize", look);
     return () => removeEventListener("resize", look);
@@ -278,9 +215,16 @@ function Table({ rows, isWhole, begun, onNearEnd }: TableProps) {
   const { first, end, roomAbove, roomBelow } = windowOf(rows.length, rowHeight, sight.scrolled, sight.height);
   useEffect(() => {
     if (end >= rows.length - ROWS_AHEAD) onNearEnd();
-  }, [end, rows.length, isWhole, begun]);
+  });
   return (
-    <section class="table-box" ref={box} onScroll={look} tabIndex={0} aria-label="List of tasks, scrolls">
+    <section
+      class="table-box"
+      ref={box}
+      onScroll={look}
+      onClickCapture={({ target }) => Object.assign(position, { task: taskOf(target as Element) ?? "" })}
+      tabIndex={0}
+      aria-label="List of tasks, scrolls"
+    >
       <table class="tasks" aria-rowcount={isWhole ? rows.length + 1 : -1}>
         <Columns
           of={[
@@ -307,16 +251,34 @@ function Table({ rows, isWhole, begun, onNearEnd }: TableProps) {
   );
 }
 
+/** Whoever has the id of an old task does not wait for the search through all newer ones. If there is no such task, the search says so. */
+function NamedTask({ id }: { readonly id: string }) {
+  const { value } = useAnswer<TaskView>(/^t-\S{12,}$/.test(id) ? `/v1/tasks/${encodeURIComponent(id)}` : undefined);
+  return value === undefined ? null : (
+    <p>
+      <a href={hrefs.conversation(value.conversation, value.task)}>Open task {value.task}</a> <TaskStatus status={value.status} />
+    </p>
+  );
+}
+
 export function TasksView(filter: Filter) {
-  const { rows, setRows, paging, begun, readOn, readAnew } = useRows(filter);
+  const { rows, setRows, paging, position, readOn, readAnew } = useRows(filter);
   const { shown, waiting, isBehind } = rows;
   const maySubmit = useMay("submit");
-  const isFirst = paging.state === "loading" && shown.length === 0;
+  const isFirst = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
+  const searched = `${whole(paging.examined)} searched so far`;
+  useEffect(() => {
+    if (isFirst && paging.state === "more") readOn();
+  });
   const isFiltered = filter.status.length > 0 || filter.agent !== "" || filter.q !== "" || (filter.since ?? "") !== "";
   return (
-    <div class="stack tasks-view">
-      <h1>Tasks</h1>
+    <div class="stack is-tight">
+      <div class="filters">
+        <h1>Tasks</h1>
+        <AllMatching filter={filter} onChanged={readAnew} />
+      </div>
       <Filters filter={filter} />
+      <NamedTask id={filter.q} />
       <div class="news" role="status">
         {waiting.length > 0 ? (
           <button type="button" class="pill" onClick={() => setRows(letIn)}>
@@ -329,31 +291,30 @@ export function TasksView(filter: Filter) {
         ) : null}
       </div>
       {paging.state === "failed" && shown.length === 0 ? <Failed error={paging.error} onRetry={readAnew} /> : null}
-      {isFirst ? <Loading what="tasks" /> : null}
+      {isFirst ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
       {shown.length === 0 && paging.state === "end" ? (
         <Empty title={isFiltered ? "No tasks found" : "No tasks yet"}>
           {isFiltered ? <a href={hrefs.tasks()}>Show all tasks</a> : maySubmit ? <a href={hrefs.try()}>Try one</a> : null}
         </Empty>
       ) : null}
       {shown.length > 0 ? (
-        <Table rows={shown} isWhole={paging.state === "end"} begun={begun} onNearEnd={() => paging.state === "more" && readOn()} />
+        <Table rows={shown} isWhole={paging.state === "end"} position={position} onNearEnd={() => paging.state === "more" && readOn()} />
       ) : null}
       {shown.length > 0 ? (
         <p class="quiet" role="status">
           {plural(shown.length, "task")}
-          {paging.state === "end" ? ", all shown" : paging.state === "failed" ? "; the next ones can't be read" : ", more below"}{" "}
+          {paging.state === "end"
+            ? ", all shown"
+            : paging.state === "failed"
+              ? "; the next ones can't be read"
+              : isFiltered
+                ? `, ${searched}`
+                : ", more below"}{" "}
           {paging.state === "failed" || paging.state === "more" ? (
             <button type="button" onClick={readOn}>
               {paging.state === "failed" ? "Ask again" : "Load more"}
             </button>
           ) : null}
-        </p>
-      ) : shown.length === 0 && paging.state === "more" ? (
-        <p class="state">
-          No match in the tasks searched so far.{" "}
-          <button type="button" onClick={readOn}>
-            Load more
-          </button>
         </p>
       ) : null}
     </div>

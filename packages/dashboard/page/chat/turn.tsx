@@ -1,0 +1,155 @@
+/** One task as a turn of a chat: what was asked, what each agent said, and the questions in between. */
+import type { QuestionList, StepView, TaskTimelineView, TaskView } from "@triad/protocol/words";
+import { duration, usd, whole } from "../format.ts";
+import { questionNews } from "../open-questions.ts";
+import { Id } from "../parts/copy-id.tsx";
+import { GoesOn } from "../parts/goes-on.tsx";
+import { LongText } from "../parts/long-text.tsx";
+import { NamedValues } from "../parts/named-values.tsx";
+import { Progress } from "../parts/progress.tsx";
+import { askedOf, Questions } from "../parts/questions.tsx";
+import { Failed } from "../parts/states.tsx";
+import { TaskStatus } from "../parts/status.tsx";
+import { Asked, Change } from "../parts/task-lines.tsx";
+import { useAnswer } from "../parts/use-answer.ts";
+import { useChanges } from "../parts/use-changes.ts";
+import { idempotencyKey, useSending } from "../parts/use-sending.ts";
+import { hrefs, withQuery } from "../route.ts";
+import { useStore } from "../store.ts";
+import { isEnd, useLiveText } from "./use-live-text.ts";
+
+const READ_EVERY_MS = 500;
+/** The view of the conversation has the earlier steps. */
+const STEPS_SHOWN = 12;
+
+function Said({ step: { n, agent, output, facts, outcome }, view }: { readonly step: StepView; readonly view: TaskView }) {
+  return (
+    <div class="said">
+      <p class="quiet">
+        <strong>{agent}</strong> · <a href={hrefs.conversation(view.conversation, view.task, n)}>step {n}</a>
+        {outcome === "handoff" ? " · handed off" : ""}
+      </p>
+      {output === "" ? null : <LongText text={output} label="Answer" />}
+      {Object.keys(facts).length === 0 ? null : <NamedValues of={facts} />}
+    </div>
+  );
+}
+
+/** The questions of the task, and of the tasks that it called. */
+function OpenQuestions({ task, version }: { readonly task: string; readonly version: string }) {
+  const { value, error } = useAnswer<QuestionList>(withQuery("/v1/questions", { task }), `${version} ${useStore(questionNews)}`);
+  return (
+    <>
+      <Questions of={(value?.questions ?? []).map((one) => (one.task === task ? one : askedOf(one)))} />
+      {error === undefined ? null : <Failed error={error} note="Its questions can't be read now." />}
+    </>
+  );
+}
+
+function Rating({ path }: { readonly path: string }) {
+  const { sent, send } = useSending();
+  const isRated = sent.state === "sending" || sent.state === "stored";
+  const rate = (name: string, quality: number): void => {
+    if (!isRated) send(name, `${path}/feedback`, { method: "POST", body: { quality, idempotencyKey: idempotencyKey() } });
+  };
+  return (
+    <>
+      <button type="button" aria-disabled={isRated} onClick={() => rate("good", 1)}>
+        Good answer
+      </button>
+      <button type="button" aria-disabled={isRated} onClick={() => rate("bad", 0)}>
+        Bad answer
+      </button>
+      <Progress sent={sent} done="Rated" />
+      {sent.state === "refused" ? <Failed error={sent.error} /> : null}
+    </>
+  );
+}
+
+/** How the task stands or has ended, and what can be done about it. */
+function Standing({ view, path }: { readonly view: TaskView; readonly path: string }) {
+  const { task, conversation, status, error, usage, openedAt, endedAt, queuedBehind, awaits = [], steps } = view;
+  return (
+    <>
+      {error === undefined ? null : (
+        <p class="tone-bad">
+          <code>{error.code}</code> <bdi>{error.message}</bdi>
+        </p>
+      )}
+      {queuedBehind === undefined ? null : <p>It waits for an earlier task of this conversation.</p>}
+      {awaits.map((call) => (
+        <p key={call.task}>
+          It waits for {call.agent ?? "an agent"}, whose task is {call.status}:{" "}
+          <Id id={call.task} what="task id" href={hrefs.conversation(call.conversation, call.task)} />
+        </p>
+      ))}
+      <div class="field-line turn-end">
+        <TaskStatus status={status} sleeps={view.sleepsUntil !== undefined} />
+        <GoesOn of={view} />
+        {endedAt === undefined ? null : <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>}
+        {usage === undefined || usage.tokensIn + usage.tokensOut === 0 ? null : (
+          <span>
+            {whole(usage.tokensIn + usage.tokensOut)} tokens, {usd(usage.costUsd)}
+          </span>
+        )}
+        {status === "completed" ? (
+          <Rating path={path} />
+        ) : (
+          <a href={hrefs.conversation(conversation, task, steps.length + 1)}>See what it did</a>
+        )}
+        {status === "failed" ? <Change name="Retry" method="POST" path={`${path}/retry`} /> : null}
+        {isEnd(status) ? null : <Change name="Cancel" method="DELETE" path={path} />}
+      </div>
+    </>
+  );
+}
+
+export interface TurnProps extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt"> {
+  readonly conversation: string;
+  /** Only one turn has a stream, because a browser opens few connections to a server. */
+  readonly isFollowed: boolean;
+}
+
+export function Turn({ task, conversation, input, status, endedAt, asked = [], isFollowed }: TurnProps) {
+  const path = `/v1/tasks/${encodeURIComponent(task)}`;
+  const live = useLiveText(task, isFollowed);
+  const changes = useChanges((row) => row.task === task || row.calledBy?.task === task, READ_EVERY_MS, task);
+  const version = endedAt ?? `${live.version} ${changes}`;
+  const { value: view, error = live.error } = useAnswer<TaskView>(path, version);
+  const steps = view?.steps ?? [];
+  const isOver = isEnd(view?.status ?? status);
+  const answersIn = (n: number) => {
+    const answers = asked.filter((one) => one.step === n && one.endedAt !== undefined);
+    return answers.length === 0 ? null : (
+      <ul key={`asked ${n}`} class="asked" aria-label="Questions to people">
+        {answers.map((one) => (
+          <Asked key={`${one.member}/${one.n}`} conversation={conversation} task={task} asked={one} />
+        ))}
+      </ul>
+    );
+  };
+  return (
+    <li class="turn">
+      <div class="said is-own">
+        <LongText text={view?.input ?? input} label="Asked" />
+      </div>
+      {steps.length > STEPS_SHOWN ? <a href={hrefs.conversation(conversation, task)}>Earlier steps</a> : null}
+      <div class="turn" aria-live="polite">
+        {view && steps.slice(-STEPS_SHOWN).flatMap((step) => [answersIn(step.n), <Said key={step.n} step={step} view={view} />])}
+      </div>
+      {isOver || live.step <= steps.length || live.text === "" ? null : (
+        <div class="said">
+          <p class="quiet">
+            <strong>{live.agent}</strong> · step {live.step}
+          </p>
+          <p class="live-text" dir="auto">
+            {live.text}
+          </p>
+        </div>
+      )}
+      {isOver ? answersIn(steps.length + 1) : <OpenQuestions task={task} version={version} />}
+      {view === undefined ? null : <Standing view={view} path={path} />}
+      {error === undefined ? null : <Failed error={error} />}
+    </li>
+  );
+}

@@ -1,0 +1,42 @@
+/** Knows how many questions are open, and the most urgent ones. They are read again only after news, at most once a second. */
+import type { QuestionList } from "@triad/protocol/words";
+import { ask } from "./cluster.ts";
+import { onTasks, overview, ownSpace } from "./live.ts";
+import { Reread } from "./reread.ts";
+import { Store } from "./store.ts";
+
+const URGENT_SHOWN = 4;
+
+export const urgent: Store<QuestionList & { readonly error?: unknown }> = new Store<QuestionList>({ questions: [], total: 0, agents: [] });
+/** Rises when questions may have come or gone. */
+export const questionNews: Store<number> = new Store(0);
+
+export function followQuestions(): void {
+  let waiting = 0;
+  let isStale = false;
+  const reread = new Reread(() =>
+    ask<QuestionList>(`/v1/questions?limit=${URGENT_SHOWN}`).then(
+      (list) => urgent.set(list),
+      (error: unknown) => {
+        isStale = true;
+        urgent.set({ ...urgent.value, error });
+      },
+    ),
+  );
+  onTasks((rows, more) => {
+    const isShown = (id: string): boolean => urgent.value.questions.some(({ task }) => task === id);
+    isStale ||=
+      (more && waiting + urgent.value.total > 0) || rows.some(({ task, waitingFor }) => waitingFor !== undefined || isShown(task));
+  });
+  // The stream sets the pace, because browsers slow down the timers of a tab that nobody looks at.
+  const look = (): void => {
+    const before = waiting;
+    waiting = overview.value?.sample.waiting ?? ownSpace.value?.waiting ?? 0;
+    if (!isStale && waiting === before) return;
+    isStale = false;
+    questionNews.set(questionNews.value + 1);
+    reread.want();
+  };
+  overview.follow(look);
+  ownSpace.follow(look);
+}

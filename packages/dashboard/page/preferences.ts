@@ -1,0 +1,12 @@
+/** What the reader has switched on or off. It is kept in this browser. */
+import { Store } from "./store.ts";
+
+function preference(key: string, usual: boolean): Store<boolean> {
+  const store = new Store((localStorage.getItem(key) ?? String(usual)) === "true");
+  store.follow(() => localStorage.setItem(key, String(store.value)));
+  return store;
+}
+
+/** Single keys get in the way of people who dictate. */
+export const usesKeys: Store<boolean> = preference("triad-keys", true);
+export const wantsNotices: Store<boolean> = preference("triad-notices", false);

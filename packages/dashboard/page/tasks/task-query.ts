@@ -1,0 +1,21 @@
+/** Turns the filter of the task list into requests. */
+import type { Filter } from "../task-rows.ts";
+
+const HOUR = 3_600_000;
+/** Time spans of the list, by their word in the address. */
+export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name: string }>> = {
+  "1h": { ms: HOUR, name: "last hour" },
+  "1d": { ms: 24 * HOUR, name: "last 24 hours" },
+  "7d": { ms: 168 * HOUR, name: "last 7 days" },
+};
+
+export function pathOf({ status, agent, q, since = "" }: Filter, after: string | undefined, limit: number): string {
+  const query = new URLSearchParams({ limit: String(limit) });
+  if (status.length > 0) query.set("status", status.join(","));
+  if (agent !== "") query.set("agent", agent);
+  if (q !== "") query.set("q", q);
+  const spanMs = SPANS[since]?.ms;
+  if (spanMs !== undefined) query.set("from", new Date(Date.now() - spanMs).toISOString());
+  if (after !== undefined) query.set("after", after);
+  return `/v1/tasks?${query}`;
+}

@@ -1,0 +1,112 @@
+/** What happened to the cluster, and for operators, who changed what. */
+import { type DeedView, type HistoryEntry, historyWords } from "@triad/protocol/words";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { exactTime } from "../format.ts";
+import { now } from "../live.ts";
+import { Answered } from "../parts/answered.tsx";
+import { LogLinks } from "../parts/log-links.tsx";
+import { Empty } from "../parts/states.tsx";
+import { Shape } from "../parts/status.tsx";
+import { useAnswer } from "../parts/use-answer.ts";
+import { useMay } from "../reader.ts";
+import { hrefs, withQuery } from "../route.ts";
+import { useStore } from "../store.ts";
+
+/** The stream of events does not have these entries. */
+const READ_EVERY_MS = 5_000;
+const SHOWN = 25;
+
+const ON_TASKS: Readonly<Record<string, string>> = { EndTask: "cancelled", RetryTask: "retried", EffectResolved: "answered a question of" };
+const ON_OTHERS: Readonly<Record<string, string>> = {
+  ...{ RegisterTeam: "registered version", ShareVersion: "changed the share of version", DrainWorker: "drained worker" },
+  ...{ AddSchedule: "added the schedule", RemoveSchedule: "removed the schedule", ForgetConversation: "deleted conversation" },
+  ...{ AddKey: "made the key", RemoveKey: "revoked the key", LimitSpace: "set the limits of the space" },
+};
+
+function Deed({ who, did, on }: DeedView) {
+  const target = <code>{/^[0-9a-f]{64}$/.test(on) ? on.slice(0, 12) : on}</code>;
+  return (
+    <>
+      <bdi>{who === "unchecked" ? "Somebody" : who}</bdi> {ON_TASKS[did] ?? ON_OTHERS[did] ?? did}{" "}
+      {did in ON_TASKS ? <a href={hrefs.tasks({ q: on })}>{target}</a> : target}
+    </>
+  );
+}
+
+function Happening(entry: HistoryEntry) {
+  const { state, text } = historyWords(entry);
+  return (
+    <>
+      <Shape tone={state} /> {text} {state === "bad" && entry.kind !== "rolledBack" ? <LogLinks of={[entry.of]} /> : null}
+    </>
+  );
+}
+
+interface EntriesProps<T> {
+  /** The route, and the field of its response. */
+  readonly name: "history" | "deeds";
+  readonly title: string;
+  readonly children: (entry: T) => ComponentChildren;
+}
+
+function Entries<T extends DeedView | HistoryEntry>({ name, title, children }: EntriesProps<T>) {
+  const [pages, setPages] = useState<readonly number[]>([]);
+  const before = pages.at(-1) ?? 0;
+  const version = useStore(now, (at) => Math.floor(at / READ_EVERY_MS));
+  const answer = useAnswer<Record<typeof name, readonly T[]>>(withQuery(`/v1/${name}`, { before }), before || version);
+  const entries = answer.value?.[name] ?? [];
+  const next = entries.length > SHOWN ? entries[SHOWN - 1]?.n : undefined;
+  return (
+    <section aria-label={title}>
+      <div class="filters lead">
+        <h2>{title}</h2>
+        <button type="button" aria-disabled={before === 0} onClick={() => setPages(pages.slice(0, -1))}>
+          Newer
+        </button>
+        <button type="button" aria-disabled={next === undefined} onClick={() => setPages(next === undefined ? pages : [...pages, next])}>
+          Older
+        </button>
+      </div>
+      <Answered answer={answer} what="the history">
+        {() =>
+          entries.length === 0 ? (
+            <Empty title="Nothing yet" />
+          ) : (
+            <ol class="card entries">
+              {entries
+                .slice(0, SHOWN)
+                .toSorted((a, b) => b.at.localeCompare(a.at))
+                .map((entry) => (
+                  <li key={entry.n}>
+                    <time class="quiet" dateTime={entry.at}>
+                      {exactTime(entry.at)}
+                    </time>
+                    <p>{children(entry)}</p>
+                  </li>
+                ))}
+            </ol>
+          )
+        }
+      </Answered>
+    </section>
+  );
+}
+
+export function HistoryView() {
+  return (
+    <div class="stack is-tight">
+      <h1>History</h1>
+      <div class="halves">
+        <Entries name="history" title="The cluster">
+          {(entry: HistoryEntry) => <Happening {...entry} />}
+        </Entries>
+        {useMay("operate") ? (
+          <Entries name="deeds" title="Who changed what">
+            {(deed: DeedView) => <Deed {...deed} />}
+          </Entries>
+        ) : null}
+      </div>
+    </div>
+  );
+}

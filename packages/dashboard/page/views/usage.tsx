@@ -1,0 +1,180 @@
+/** Costs and errors by agent, model and day. A click on an agent or a model narrows all tables to it. */
+import type { UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
+import { useState } from "preact/hooks";
+import { percent, plural, usd, whole } from "../format.ts";
+import { Answered } from "../parts/answered.tsx";
+import { ScrollBox } from "../parts/scroll-box.tsx";
+import { Empty } from "../parts/states.tsx";
+import { useAnswer } from "../parts/use-answer.ts";
+import { useChanges } from "../parts/use-changes.ts";
+import { hrefs, type UsageChoice, withQuery } from "../route.ts";
+
+const READ_EVERY_MS = 10_000;
+const ROWS_SHOWN = 15;
+const SPANS = { 1: "today", 7: "last 7 days", 30: "last 30 days", 90: "last 90 days", 365: "last 365 days" };
+
+type Sum = keyof UsageSums;
+const TITLES: Readonly<Record<Sum, string>> = {
+  ...{ costUsd: "Cost", failedAttempts: "Failed attempts", steps: "Steps", failedCalls: "Failed calls", calls: "Model calls" },
+  ...{ tokensIn: "Tokens in", tokensOut: "Tokens out" },
+};
+const ALL_SUMS = Object.keys(TITLES) as readonly Sum[];
+const MODEL_SUMS = ALL_SUMS.filter((sum) => sum !== "steps" && sum !== "failedAttempts");
+
+interface SumsProps {
+  readonly of: "Agent" | "Model" | "Day";
+  readonly rows: readonly UsageRow[];
+  readonly sums: readonly Sum[];
+  readonly hrefOf?: (name: string) => string;
+}
+
+function Sums({ of, rows, sums, hrefOf }: SumsProps) {
+  const [sortedBy, sort] = useState<Sum>();
+  const [count, setCount] = useState(ROWS_SHOWN);
+  if (rows.length === 0) return null;
+  const title = `By ${of.toLowerCase()}`;
+  const sorted = sortedBy === undefined ? rows : rows.toSorted((a, b) => b[sortedBy] - a[sortedBy]);
+  const most = Math.max(Number.MIN_VALUE, ...rows.map(({ costUsd }) => costUsd));
+  const cell = (row: UsageRow, sum: Sum) => {
+    if (sum === "costUsd")
+      return (
+        <>
+          {usd(row.costUsd)}
+          <span class="share only-wide">
+            <span style={{ width: `${(100 * row.costUsd) / most}%` }} />
+          </span>
+        </>
+      );
+    if (row[sum] === 0 || !sum.startsWith("failed")) return whole(row[sum]);
+    if (of !== "Agent") return <span class="tone-bad">{whole(row[sum])}</span>;
+    return (
+      <a class="tone-bad" href={hrefs.tasks({ status: ["failed"], agent: row.name })} title="Its failed tasks">
+        {whole(row[sum])}
+      </a>
+    );
+  };
+  return (
+    <section class="sums">
+      <h2>{title}</h2>
+      <ScrollBox label={title}>
+        <table aria-label={title}>
+          <thead>
+            <tr>
+              <th scope="col">{of}</th>
+              {sums.map((sum) => (
+                <th key={sum} scope="col" class="num" aria-sort={sum === sortedBy ? "descending" : undefined}>
+                  <button type="button" onClick={() => sort(sum === sortedBy ? undefined : sum)}>
+                    {TITLES[sum]}
+                    {sum === sortedBy ? " ↓" : ""}
+                  </button>
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {sorted.slice(0, count).map((row) => (
+              <tr key={row.name}>
+                <th scope="row">
+                  {row.name === "" ? (
+                    "reported by steps"
+                  ) : hrefOf === undefined ? (
+                    row.name
+                  ) : (
+                    <a href={hrefOf(row.name)} title={row.name}>
+                      {row.name}
+                    </a>
+                  )}
+                </th>
+                {sums.map((sum) => (
+                  <td key={sum} class="num">
+                    {cell(row, sum)}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </ScrollBox>
+      {rows.length > count ? (
+        <p class="quiet">
+          {whole(count)} of {whole(rows.length)}{" "}
+          <button type="button" onClick={() => setCount(4 * count)}>
+            Show more
+          </button>
+        </p>
+      ) : null}
+    </section>
+  );
+}
+
+function Report({
+  report: { total, agents, models, days, incompleteUntil },
+  choice,
+}: {
+  readonly report: UsageReport;
+  readonly choice: UsageChoice;
+}) {
+  if (days.length === 0) return <Empty title="No agent has worked in this time" />;
+  const sums = choice.model === "" ? ALL_SUMS : MODEL_SUMS;
+  const shareOf = (part: number, all: number, what: string): string => `${percent(part / Math.max(1, all))} of ${plural(all, what)}`;
+  const figures: readonly (readonly [Sum, string, string])[] = [
+    ["costUsd", usd(total.costUsd), plural(total.tokensIn + total.tokensOut, "token")],
+    ["failedAttempts", whole(total.failedAttempts), shareOf(total.failedAttempts, total.steps + total.failedAttempts, "attempt")],
+    ["failedCalls", whole(total.failedCalls), shareOf(total.failedCalls, total.calls, "model call")],
+  ];
+  return (
+    <>
+      {incompleteUntil === undefined ? null : <p class="tone-warn">Sums up to {incompleteUntil} were removed to make room.</p>}
+      <div class="figures">
+        {figures
+          .filter(([sum]) => sums.includes(sum))
+          .map(([sum, value, note]) => (
+            <div key={sum} class="card figure">
+              <p class="quiet">{TITLES[sum]}</p>
+              <p class="value">{value}</p>
+              <p class="note">{note}</p>
+            </div>
+          ))}
+      </div>
+      <Sums of="Agent" rows={agents} sums={sums} hrefOf={(agent) => hrefs.usage({ ...choice, agent })} />
+      <Sums of="Model" rows={models} sums={MODEL_SUMS} hrefOf={(model) => hrefs.usage({ ...choice, model })} />
+      <Sums of="Day" rows={days} sums={sums} />
+      <p class="quiet">Costs follow the prices that agents declare. Days are in UTC.</p>
+    </>
+  );
+}
+
+export function UsageView(choice: UsageChoice) {
+  const answer = useAnswer<UsageReport>(
+    withQuery("/v1/usage", { ...choice }),
+    useChanges(() => true, READ_EVERY_MS),
+  );
+  return (
+    <div class="stack">
+      <div class="filters">
+        <h1>Costs and errors</h1>
+        {(["agent", "model"] as const)
+          .filter((name) => choice[name] !== "")
+          .map((name) => (
+            <a key={name} class="chip is-on" href={hrefs.usage({ ...choice, [name]: "" })} title={`Show every ${name}`}>
+              {name} {choice[name]} ×
+            </a>
+          ))}
+        <select
+          aria-label="Time"
+          value={choice.days || "30"}
+          onChange={(event) => location.replace(hrefs.usage({ ...choice, days: event.currentTarget.value }))}
+        >
+          {Object.entries(SPANS).map(([days, name]) => (
+            <option key={days} value={days}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </div>
+      <Answered answer={answer} what="the sums">
+        {(report) => <Report report={report} choice={choice} />}
+      </Answered>
+    </div>
+  );
+}
