@@ -231,7 +231,12 @@ describe("a space", () => {
     expect((await owner.usage({ space: "beta", agent: "caller" })).total.steps).toBe(1);
     expect((await read("/v1/usage?space=beta&agent=caller")).total.steps).toBe(0);
     const open = await owner.submit({ input: "end me", to: "asker" });
-    expect((await owner.changeTasks("cancel", [foreign.id, open.id])).map(({ status }) => status)).toEqual(["completed", "cancelled"]);
+    const words = ["tasks", "cancel", "--all", "--find", "END ME", "--url", triad.url];
+    expect(await runCli(words, { cwd: folder, env: { TRIAD_API_TOKEN: TOKEN }, timeoutMs: 30_000 })).toMatchObject({
+      code: 0,
+      stdout: "1 task cancelled\n",
+    });
+    expect(await owner.changeTasks("retry", [open.id])).toMatchObject([{ error: { message: expect.stringContaining("it is cancelled") } }]);
   });
 
   it("has limits, and a refusal names them", async () => {

@@ -117,6 +117,9 @@ async function open(desk: Desk, look = WIDE, hash = "#/") {
 /** Puts the mouse on a button, when the page stands still. */
 async function aimAt(button: Locator): Promise<void> {
   await button.click({ trial: true });
+  // While it waits, Playwright scrolls. In a scrolled page, the browser makes up for what appears above.
+  await button.evaluate(() => scrollTo(0, 0));
+  await button.hover();
 }
 
 async function press(page: Page): Promise<void> {

@@ -85,7 +85,7 @@ describe("a failed task", () => {
     for (const words of ["What step 1 did (cashier", "gave: 4711", "attempt 1 failed", `triad tasks retry ${task.id}`])
       expect(shown).toContain(words);
     writeFileSync(join(folder, "mended"), "");
-    expect(await triad("tasks", "retry", "--all", "--find", task.id)).toContain("1 task retried");
+    expect(await triad("tasks", "retry", task.id)).toContain(task.id);
     expect((await task.result()).output).toBe("paid, number 4711");
     expect(readFileSync(join(folder, "ledger"), "utf8")).toBe("charged\n");
     expect(await cluster.ask("POST", `/v1/tasks/${task.id}/retry`, { body: {} })).toMatchObject({

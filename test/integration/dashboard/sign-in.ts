@@ -81,7 +81,7 @@ export function signInSuite(shared: () => SignInTests): void {
       expect(await page.getByRole("main").getByRole("button").count()).toBe(0);
       expect(await page.getByRole("main").getByRole("textbox").count()).toBe(0);
       expect(await violations(page)).toEqual([]);
-      await shared().owner.submit({ input: "seen-at-once", conversation: "seen@acme", to: "asker" });
+      await shared().owner.submit({ input: "seen-at-once", conversation: "seen@acme", to: "asker", deadlineMs: 3_600_000 });
       await page.getByText("May seen-at-once?").waitFor();
       await page.getByRole("link", { name: "seen-at-once" }).click();
       await page.getByText(/chain verified/).waitFor();

@@ -178,8 +178,10 @@ function tableLines(
     Math.max(widthOf(title) + 1, ...table.rows.map((row) => widthOf(row[column]?.text ?? ""))),
   );
   // One long name must not push the figures out of the window.
-  const [names = 0, ...others] = widths;
-  widths[0] = Math.min(names, Math.max(NAME_COLUMNS_MIN, columns - others.reduce((sum, width) => sum + width + 2, 0)));
+  const names = table.columns.findIndex(({ title }) => title === "AGENT");
+  const excess = widths.reduce((sum, width) => sum + width + 2, -2) - columns;
+  const wanted = widths[names];
+  if (wanted !== undefined) widths[names] = Math.min(wanted, Math.max(NAME_COLUMNS_MIN, wanted - excess));
   const rows = sorted(table, sort);
   const from = keys ? Math.max(0, Math.min(state.scroll[place] ?? 0, rows.length - rowsMax)) : 0;
   const shown = rows.slice(from, from + rowsMax);
