@@ -116,11 +116,12 @@ export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
     return count === 0 ? [] : [{ key, state: "warn", title, what: "", href: hrefs.tasks({ status: [key] }) }];
   };
+  const placed = samples.findLast(({ unplaced }) => unplaced === 0);
   const fenced = sum(samples, (one) => one.fenced);
   const needs: (Need | false)[] = [
     sample.unplaced > 0 && {
       ...{ key: "unplaced", state: "warn", title: `${plural(sample.unplaced, "task")} without a worker` },
-      what: "Every worker that could run their next step is full or down.",
+      what: `Every worker that could run their next step is full or down${placed === undefined ? "" : `, since ${clockTime(placed.at)}`}.`,
       next: "If this lasts, add workers with `triad scale workers N`, or raise the `concurrency` of the agent.",
     },
     ...lately("failed"),

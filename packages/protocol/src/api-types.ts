@@ -173,6 +173,8 @@ export interface ClusterView {
   readonly leader: string | null;
   readonly term: number;
   readonly coordinators: readonly CoordinatorView[];
+  /** Without a leader: since when this coordinator has heard of none. */
+  readonly noLeaderSince?: string;
   readonly workers: readonly WorkerView[];
   readonly tasks: {
     readonly running: number;

@@ -37,7 +37,7 @@ function moment(at: number, now: number): string {
   return now - at < DAY_MS ? time : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
 }
 
-function since(down: readonly { readonly downSince?: string }[], now: number): string {
+function since(down: readonly { readonly downSince?: string | undefined }[], now: number): string {
   const times = down.flatMap(({ downSince }) => (downSince === undefined ? [] : [Date.parse(downSince)]));
   return times.length === 0 ? "" : ` since ${moment(Math.min(...times), now)}`;
 }
@@ -129,7 +129,12 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
     view.leader !== null || !hasMajority
       ? undefined
       : {
-          ...{ key: "leader", state: "bad", title: "No leader", logs: idsOf(view.coordinators) },
+          ...{
+            key: "leader",
+            state: "bad",
+            title: `No leader${since([{ downSince: view.noLeaderSince }], now)}`,
+            logs: idsOf(view.coordinators),
+          },
           what: "Nothing is committed until the coordinators have elected one. That takes less than a second.",
           next: `If it takes longer, they can't reach each other over NATS: run ${command(view, "doctor")}.`,
         },

@@ -74,10 +74,13 @@ export async function runHistory(flags: Flags): Promise<number> {
     if (page.length === 0) break;
     history.push(...page.slice(0, limit - history.length));
   }
-  const rows = history.map((entry) => {
-    const { state, text } = historyWords(entry);
-    return [entry.at.replace(/\.\d+Z$/, "Z"), state === "bad" ? styled("red", text) : text];
-  });
+  // A silence is noted only after a while, so it may have a later number than what followed from it.
+  const rows = history
+    .toSorted((a, b) => b.at.localeCompare(a.at))
+    .map((entry) => {
+      const { state, text } = historyWords(entry);
+      return [entry.at.replace(/\.\d+Z$/, "Z"), state === "bad" ? styled("red", text) : text];
+    });
   if (flags.json === true) json({ history });
   else data(table(["WHEN", "WHAT"], rows));
   return EXIT.done;

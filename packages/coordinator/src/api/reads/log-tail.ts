@@ -8,15 +8,16 @@ import { type ClusterView, type LogView, messageOf, TriadError } from "@triad/pr
 
 const TAIL_BYTES = 64 * 1024;
 
-function fileOf({ coordinators, workers }: ClusterView, self: string, id: string): string {
-  if (![...coordinators, ...workers].some((one) => one.id === id))
-    throw new TriadError("TRIAD_LOG_NOT_FOUND", "The cluster has no process with this id.");
+/** The names that `triad up` gives. The history also links to processes that have left the cluster. */
+const SUPERVISED = /^[cw]\d{1,9}$/;
+
+function fileOf({ coordinators }: ClusterView, self: string, id: string): string {
   const own = coordinators.find((one) => one.id === self)?.log;
   if (own !== undefined && id === self) return own;
-  if (own !== undefined && basename(own) === `${self}.log`) return join(dirname(own), `${id}.log`);
+  if (own !== undefined && SUPERVISED.test(id) && basename(own) === `${self}.log`) return join(dirname(own), `${id}.log`);
   throw new TriadError(
     "TRIAD_LOG_NOT_FOUND",
-    `${self} has no file with the log of ${id}. Look where ${id} was started: its terminal, journal or container.`,
+    `${self} has no file with this log. Look where the process was started: its terminal, journal or container.`,
   );
 }
 

@@ -24,6 +24,7 @@ import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { HistoryReader } from "../../ports.ts";
 import { keys } from "../../rules/state/keys.ts";
 import type { DueRecord, TaskRecord } from "../../rules/state/records.ts";
+import { lastAgent } from "../views/last-agent.ts";
 import { nextIteration, Pace } from "../views/pace.ts";
 import { taskRow } from "../views/task-row.ts";
 import { waitingOf } from "../views/task-summary.ts";
@@ -159,9 +160,9 @@ function matcherOf(
     if (space !== "" && spaceOf(task.id) !== space) return undefined;
     if (task.openedAt < from || task.openedAt > to) return undefined;
     if (!hasLabels(task, labels)) return undefined;
+    if (agent !== undefined && task.firstAgent !== agent && lastAgent(history, task) !== agent) return undefined;
     if (q !== "" && !finds(`${task.id}\n${task.conversation}`, measured(textsOf(history, task), searched))) return undefined;
-    const row = taskRow(history, task);
-    return agent === undefined || row.firstAgent === agent || row.lastAgent === agent ? row : undefined;
+    return taskRow(history, task);
   };
 }
 

@@ -47,6 +47,8 @@ export class ClusterKnowledge {
   private readonly lags = new Map<string, { readonly lagMs: number; readonly atMs: number }>();
 
   private readonly startedMs: number;
+  /** When another coordinator last knew a leader. */
+  private ledMs: number | undefined;
 
   constructor(ports: ClusterViewPorts) {
     this.ports = ports;
@@ -56,6 +58,7 @@ export class ClusterKnowledge {
   hear(status: CoordinatorStatus): void {
     if (!this.ports.peers.some((peer) => peer.id === status.id)) return;
     if (status.clockMs !== undefined) this.ports.time.hear(status.id, status.clockMs);
+    if (status.leader !== "") this.ledMs = this.ports.clock.monotonicMs();
     this.heard.set(status.id, { status, atMs: this.ports.clock.monotonicMs() });
   }
 
@@ -143,6 +146,7 @@ export class ClusterKnowledge {
       cluster: this.ports.cluster,
       level: this.ports.level(),
       leader: leader === "" ? null : leader,
+      ...(leader === "" ? { noLeaderSince: iso(this.ports.clock.wallMs() - (nowMs - (this.ledMs ?? this.startedMs))) } : {}),
       term,
       coordinators: this.ports.peers.map((peer) => this.coordinator(peer, known.get(peer.id), nowMs, leader)),
       workers: this.workers(),

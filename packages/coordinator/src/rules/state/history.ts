@@ -28,6 +28,8 @@ export function noteHistory({ tx, at }: Application, news: News): void {
 export function noteCluster(app: Application, command: NoteCluster): CommandResult {
   const news = clusterNews(app.tx, command);
   if (news.length === 0) return { outcome: "duplicate" };
+  // The team may have been deployed before the cluster reached this feature level.
+  if (historyOf(app.tx).last === 0) noteRollout(app, app.tx.rollout()?.since);
   for (const one of news.sort((a, b) => (a.at ?? app.at) - (b.at ?? app.at))) noteHistory(app, one);
   const history = historyOf(app.tx);
   // A new leader may not know when a silent coordinator had started.
@@ -57,8 +59,8 @@ export function clusterNews(state: StateSource, now: NoteCluster): News[] {
 }
 
 /** Call this after the current version or its share has changed. */
-export function noteRollout(app: Application): void {
+export function noteRollout(app: Application, at: number = app.at): void {
   const rollout = app.tx.rollout();
   if (rollout !== undefined)
-    noteHistory(app, { kind: "deployed", of: rollout.current, detail: String(Math.floor(rollout.share * 10_000 + 0.5) / 100) });
+    noteHistory(app, { kind: "deployed", at, of: rollout.current, detail: String(Math.floor(rollout.share * 10_000 + 0.5) / 100) });
 }

@@ -145,6 +145,7 @@ export const clusterView = z
     leader: z.string().nullable(),
     term: whole,
     coordinators: z.array(coordinatorView),
+    noLeaderSince: optional(time).describe("Without a leader: since when this coordinator has heard of none."),
     workers: z.array(workerView),
     tasks: z.object({ running: whole, completed: whole, failed: whole, cancelled: optional(whole), expired: optional(whole) }),
     models: optional(z.array(modelLineView)).describe("Models whose limits make calls wait. Waiting uses no attempt."),
