@@ -261,7 +261,7 @@ describe("the inbox", () => {
     await keys("Enter");
     desk.colleague(2);
     await card.getByText("Ben answered this: no").waitFor();
-    await keys("1", "Enter", "j", "e");
+    await keys("1", "Enter", "j", "e", "Enter");
     await card.getByLabel("amount").fill("65,5");
     expect(await violations(page)).toEqual([]);
     await keys("Enter");

@@ -1,5 +1,6 @@
 /** One task as a turn of a chat: what was asked, what each agent said, and the questions in between. */
 import type { QuestionList, StepView, TaskTimelineView, TaskView } from "@triad/protocol/words";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { duration, usd, whole } from "../format.ts";
 import { questionNews } from "../open-questions.ts";
 import { Id } from "../parts/copy-id.tsx";
@@ -118,6 +119,12 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
   const { value: view, error = live.error } = useAnswer<TaskView>(path, version);
   const steps = view?.steps ?? [];
   const isOver = isEnd(view?.status ?? status);
+  const item = useRef<HTMLLIElement>(null);
+  // Questions and buttons go when the task ends. Whoever has used one keeps their place.
+  const hadFocus = item.current?.contains(document.activeElement);
+  useLayoutEffect(() => {
+    if (hadFocus === true && document.activeElement === document.body) item.current?.focus({ preventScroll: true });
+  });
   const answersIn = (n: number) => {
     const answers = asked.filter((one) => one.step === n && one.endedAt !== undefined);
     return answers.length === 0 ? null : (
@@ -129,7 +136,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
     );
   };
   return (
-    <li class="turn">
+    <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
         <LongText text={view?.input ?? input} label="Asked" />
       </div>

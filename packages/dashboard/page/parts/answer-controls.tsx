@@ -2,7 +2,7 @@
 import type { Json, WaitingView } from "@triad/protocol/words";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type AnswerKind, answerKind } from "../answer-kind.ts";
-import { formFields, formValue } from "../form-fields.ts";
+import { formFields } from "../form-fields.ts";
 import { Aimed } from "./aimed.tsx";
 import { useDraft } from "./use-draft.ts";
 import { ValueForm } from "./value-form.tsx";
@@ -28,9 +28,11 @@ export function AnswerControls(props: AnswerControlsProps) {
         <Choices {...props} choices={kind.choices} />
       ) : fields.length > 0 ? (
         <ValueForm {...{ name, fields, isOpen }} send={(done) => send({ done }, JSON.stringify(done))}>
-          <button type="submit" class="choice">
-            Answer
-          </button>
+          {(isChanged) => (
+            <button type="submit" class="choice" disabled={!isChanged && fields.some(({ isRequired }) => isRequired)}>
+              Answer
+            </button>
+          )}
         </ValueForm>
       ) : (
         <TextAnswer name={name} kind={kind.kind} isOpen={isOpen} send={send} />
@@ -39,7 +41,7 @@ export function AnswerControls(props: AnswerControlsProps) {
   );
 }
 
-/** While arguments are being changed, there is no "yes": it would approve the unchanged ones. */
+/** While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too many. */
 function Choices({
   name,
   waiting: { tool },
@@ -53,21 +55,21 @@ function Choices({
     if (isChanging !== undefined) place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
   }, [isChanging]);
   const fields = formFields(tool?.schema, tool?.arguments);
-  const approve = (changed: Json): void => {
-    const text = JSON.stringify(changed);
-    if (text === JSON.stringify(formValue(fields, new Map()))) send({ done: "yes" }, "yes");
-    else send({ done: { arguments: changed } }, `yes, with ${text}`);
-  };
+  const approve = (changed: Json): void => send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
   return (
     <div ref={place} class="choices">
       {isChanging === true ? (
         <ValueForm {...{ name, fields, isOpen }} send={approve}>
-          <button type="submit" class="choice">
-            Approve with these arguments
-          </button>
-          <button type="button" onClick={() => setIsChanging(false)}>
-            Back
-          </button>
+          {(isChanged) => (
+            <>
+              <button type="submit" class="choice" disabled={!isChanged}>
+                Approve with these arguments
+              </button>
+              <button type="button" onClick={() => setIsChanging(false)}>
+                Back
+              </button>
+            </>
+          )}
         </ValueForm>
       ) : (
         <>

@@ -240,7 +240,7 @@ function Shown({ step }: { readonly step: ShownStep }) {
       )}
       {useMay("submit") ? (
         <p class="step-again">
-          <a href={hrefs.again(step.task, step.n)}>Try this step again</a>{" "}
+          <a href={hrefs.try("", step.task, step.n)}>Try this step again</a>{" "}
           <span class="quiet">in a new conversation, with another input, agent or facts</span>
         </p>
       ) : null}

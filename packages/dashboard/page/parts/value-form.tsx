@@ -57,7 +57,7 @@ export interface ValueFormProps {
   readonly isOpen: boolean;
   readonly send: (value: Json) => void;
   /** The buttons. */
-  readonly children: ComponentChildren;
+  readonly children: (isChanged: boolean) => ComponentChildren;
 }
 
 export function ValueForm({ name, fields, isOpen, send, children }: ValueFormProps) {
@@ -77,7 +77,7 @@ export function ValueForm({ name, fields, isOpen, send, children }: ValueFormPro
           type={(text) => type(field.name, text)}
         />
       ))}
-      <div class="field-line">{children}</div>
+      <div class="field-line">{children(fields.some((field) => (typed.get(field.name) ?? field.text) !== field.text))}</div>
     </form>
   );
 }

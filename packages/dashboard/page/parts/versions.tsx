@@ -47,7 +47,7 @@ function Row({ one }: { readonly one: VersionView }) {
         <code>{one.version.slice(0, 12)}</code>
         {one.current ? " (current)" : ""}{" "}
         <Operation
-          name="Give it all tasks"
+          name="Use for all"
           title={`Give all tasks to version ${one.version.slice(0, 12)}`}
           means="New tasks go to this version from now on. The workers of other versions keep running."
           path={`/v1/versions/${encodeURIComponent(one.version)}/share`}

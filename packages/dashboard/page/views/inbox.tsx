@@ -111,7 +111,7 @@ function useChoice(questions: readonly OpenQuestion[]) {
 function useFocus(card: RefObject<HTMLElement | null>, name: string | undefined): (event: KeyboardEvent) => void {
   const focus = (): void => card.current?.querySelector<HTMLElement>(".question")?.focus();
   useLayoutEffect(() => {
-    if (!document.activeElement?.matches("input, select")) focus();
+    if (!document.activeElement?.matches("input:not([type=checkbox]), select")) focus();
   }, [name]);
   useKeys((key) => {
     if (key === "e") return () => card.current?.querySelector<HTMLElement>("[data-change]")?.click();

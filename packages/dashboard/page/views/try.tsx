@@ -7,13 +7,14 @@ import { OrderForm } from "../chat/order-form.tsx";
 import { Turn } from "../chat/turn.tsx";
 import { ask } from "../cluster.ts";
 import { plural } from "../format.ts";
+import { LongText } from "../parts/long-text.tsx";
 import { Empty, Failed, Loading } from "../parts/states.tsx";
 import { useAnswer } from "../parts/use-answer.ts";
 import { useChanges } from "../parts/use-changes.ts";
 import { idempotencyKey } from "../parts/use-sending.ts";
 import { useSeesAll } from "../reader.ts";
 import { hrefs } from "../route.ts";
-import type { ShownStep } from "../step-times.ts";
+import { isCommitted, type ShownStep } from "../step-times.ts";
 
 const TURNS_SHOWN = 10;
 const READ_EVERY_MS = 300;
@@ -81,17 +82,32 @@ export interface TryProps {
   readonly step: number;
 }
 
-/** Returns the error if the step can't be read. */
-function useOriginal({ task, step }: TryProps, take: (input: string, order: Order) => void): unknown {
+/** Gives `take` the step's beginning, unless the new conversation has begun already. */
+function useOriginal({ conversation, task, step }: TryProps, take: (input: string, order: Order) => void) {
   const { value: shown, error } = useAnswer<ShownStep>(task === "" ? undefined : `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`);
-  const whole = useAnswer<ConversationView>(shown && `/v1/conversations/${encodeURIComponent(shown.conversation)}`);
+  const whole = useAnswer<ConversationView>(
+    shown === undefined || conversation !== "" ? undefined : `/v1/conversations/${encodeURIComponent(shown.conversation)}`,
+  );
   useEffect(() => {
     if (shown !== undefined && whole.value !== undefined) take(shown.input, orderBefore(whole.value.events, task, step, shown.agent ?? ""));
   }, [whole.value]);
-  return error ?? whole.error;
+  return { original: shown, unread: error ?? whole.error };
 }
 
-function useMessage(conversation: string) {
+/** What the step answered then, to compare. */
+function Original({ step }: { readonly step: ShownStep }) {
+  return (
+    <section class="said" aria-labelledby="original">
+      <h2 id="original">The original</h2>
+      <p class="quiet">
+        <strong>{step.agent}</strong> · <a href={hrefs.conversation(step.conversation, step.task, step.n)}>step {step.n}</a>
+      </p>
+      <LongText text={(isCommitted(step) ? step.output : step.error?.message) || "No answer."} label="Original answer" />
+    </section>
+  );
+}
+
+function useMessage({ conversation, task, step }: TryProps) {
   const [input, setInput] = useState("");
   const [order, setOrder] = useState(NO_ORDER);
   const [accepted, setAccepted] = useState<readonly Accepted[]>([]);
@@ -111,7 +127,7 @@ function useMessage(conversation: string) {
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
     // The conversation has them now. Sent again, they would undo what agents have changed.
     setOrder((before) => ({ ...before, facts: "", observations: [] }));
-    if (location.hash === hash) location.replace(hrefs.try(made.conversation));
+    if (location.hash === hash) location.replace(hrefs.try(made.conversation, task, step));
   };
   const submit = (event: Event): void => {
     event.preventDefault();
@@ -127,10 +143,10 @@ function useMessage(conversation: string) {
 
 export function TryView(props: TryProps) {
   const { conversation, task } = props;
-  const { request, setInput, order, setOrder, accepted, isSending, error, submit } = useMessage(conversation);
-  const unread = useOriginal(props, (input, original) => {
+  const { request, setInput, order, setOrder, accepted, isSending, error, submit } = useMessage(props);
+  const { original, unread } = useOriginal(props, (input, before) => {
     setInput(input);
-    setOrder(original);
+    setOrder(before);
   });
   const field = useRef<HTMLTextAreaElement>(null);
   // A phone's keyboard would cover the chat, and has no Shift+Enter.
@@ -180,6 +196,7 @@ export function TryView(props: TryProps) {
         </form>
       </div>
       <div class="stack">
+        {original === undefined ? null : <Original step={original} />}
         <OrderForm order={order} change={setOrder} />
         {useSeesAll() && request.to === undefined ? <Decision {...request} /> : null}
       </div>
