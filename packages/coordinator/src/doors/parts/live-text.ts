@@ -18,6 +18,8 @@ export class LiveText {
   /** In order and without gaps, from the first event on. */
   private readonly pieces: Piece[] = [];
   private early: Piece[] = [];
+  /** The text of the first pieces, so that a new one does not join all of them again. */
+  private joined = { count: 0, text: "" };
 
   constructor(fence: number) {
     this.fence = fence;
@@ -36,10 +38,12 @@ export class LiveText {
     return waiting.length > 0;
   }
 
-  /** @param known the number of the latest effect that is applied here */
+  /** @param known the number of the latest effect that is applied here. It never falls */
   upTo(known: number): string {
-    const end = this.pieces.findIndex(({ after }) => after > known);
-    return (end === -1 ? this.pieces : this.pieces.slice(0, end)).map(({ text }) => text).join("");
+    const { pieces, joined } = this;
+    for (let piece = pieces[joined.count]; piece !== undefined && piece.after <= known; piece = pieces[++joined.count])
+      joined.text += piece.text;
+    return joined.text;
   }
 
   private get next(): number {
@@ -49,6 +53,7 @@ export class LiveText {
   /** A repetition may begin before the latest pieces and end after them. It then takes their place. */
   private take(piece: Piece): void {
     while ((this.pieces.at(-1)?.from ?? -1) >= piece.from) this.pieces.pop();
+    if (this.pieces.length < this.joined.count) this.joined = { count: 0, text: "" };
     this.pieces.push(piece);
   }
 }

@@ -81,7 +81,9 @@ export class ShownStep {
 
 /** How many units of `text` the reader has from `at` on. A difference never begins within a character of two units. */
 function sameLength(shown: string, at: number, text: string): number {
-  if (shown.startsWith(text, at)) return text.length;
+  // Mostly one continues the other, and whole texts are compared much faster than units.
+  const both = shown.slice(at, at + text.length);
+  if (both === text.slice(0, both.length)) return both.length;
   let same = 0;
   while (same < text.length && shown[at + same] === text[same]) same++;
   const unit = text.charCodeAt(same - 1);
