@@ -5,6 +5,7 @@
  * H1: A request goes to the next coordinator only if one did not answer at all, or said that another one can. The chat's door recognises a repeated message.
  * H2: The page's own headers, such as its cookies, stay here.
  */
+import { limits } from "@triad/protocol/words";
 import { baseUrls } from "./http-transport.ts";
 import type { Fetch } from "./transport.ts";
 
@@ -38,7 +39,9 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     const headers = headersOf(request, SENT); // Follows H2.
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
     const { method, signal } = request;
-    const body = method === "GET" || method === "HEAD" ? {} : { body: await request.arrayBuffer() };
+    const body = await bodyOf(request);
+    if (body === undefined) return new Response(`The request has more than ${limits.BODY_BYTES_MAX} bytes.`, { status: 413 });
+    signal.throwIfAborted();
     let answer: Response | undefined;
     for (const address of addresses) {
       try {
@@ -51,6 +54,18 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     if (answer === undefined) return new Response("The agents can't be reached. Try again later.", { status: ANOTHER_CAN });
     return new Response(answer.body, { status: answer.status, headers: headersOf(answer, ANSWERED) });
   };
+}
+
+/** Kept, so that it can go to another coordinator. Undefined if it is too large for that. */
+async function bodyOf({ body }: Request): Promise<{ readonly body?: ArrayBuffer } | undefined> {
+  const pieces: Uint8Array<ArrayBuffer>[] = [];
+  let bytes = 0;
+  for await (const piece of body ?? []) {
+    bytes += piece.length;
+    if (bytes > limits.BODY_BYTES_MAX) return undefined;
+    pieces.push(piece);
+  }
+  return bytes === 0 ? {} : { body: await new Blob(pieces).arrayBuffer() };
 }
 
 function headersOf({ headers }: Request | Response, names: readonly string[]): Headers {

@@ -15,7 +15,7 @@ export interface OutgoingResponse {
   writeHead(status: number, headers: Record<string, string>): unknown;
   write(piece: Uint8Array): boolean;
   end(): unknown;
-  destroy(): unknown;
+  destroy(error: Error): unknown;
   once(event: "close" | "drain", listener: () => void): unknown;
 }
 
@@ -24,38 +24,42 @@ export function chatListener(options: ChatHandlerOptions): (incoming: IncomingRe
   return async (incoming, outgoing) => {
     const gone = new AbortController();
     outgoing.once("close", () => gone.abort());
+    let wake = (): void => undefined;
+    gone.signal.addEventListener("abort", () => wake());
     try {
-      const answer = await handle(await requestOf(incoming, gone.signal));
+      const answer = await handle(requestOf(incoming, gone.signal));
       outgoing.writeHead(answer.status, Object.fromEntries(answer.headers));
       for await (const piece of answer.body ?? []) {
-        if (outgoing.write(piece)) continue;
+        if (outgoing.write(piece) || gone.signal.aborted) continue;
         await new Promise<void>((resolve) => {
+          wake = resolve;
           outgoing.once("drain", resolve);
-          outgoing.once("close", resolve);
         });
       }
       outgoing.end();
     } catch (error) {
-      outgoing.destroy();
-      // The page has left. That is no error of the server.
-      if (!gone.signal.aborted) throw error;
+      // The page has left, or the coordinator has failed. A rejection would end a server that does not await its listeners.
+      outgoing.destroy(error as Error);
     }
   };
 }
 
-async function requestOf(incoming: IncomingRequest, signal: AbortSignal): Promise<Request> {
+function requestOf(incoming: IncomingRequest, signal: AbortSignal): Request {
   const { method = "GET", headers, originalUrl, url = "/" } = incoming;
   const pairs = Object.entries(headers).flatMap(([name, value]) => [value ?? []].flat().map((one): [string, string] => [name, one]));
   const own = { method, headers: pairs, signal };
   const address = new URL(originalUrl ?? url, "http://localhost");
-  return new Request(address, method === "GET" || method === "HEAD" ? own : { ...own, body: await bodyOf(incoming) });
+  return new Request(
+    address,
+    method === "GET" || method === "HEAD" ? own : ({ ...own, body: bodyOf(incoming), duplex: "half" } as RequestInit),
+  );
 }
 
-async function bodyOf(incoming: IncomingRequest): Promise<string> {
+/** As bytes, because a text would get a content type that the page did not send. */
+function bodyOf(incoming: IncomingRequest): Uint8Array | AsyncIterable<Uint8Array> {
   const { body } = incoming;
-  if (body !== undefined && body !== null) return typeof body === "string" ? body : JSON.stringify(body);
-  const decoder = new TextDecoder();
-  let text = "";
-  for await (const piece of incoming) text += decoder.decode(piece, { stream: true });
-  return text + decoder.decode();
+  if (body === undefined || body === null) return incoming;
+  // Express has an empty object for a request without a body.
+  if (incoming.headers["content-type"] === undefined) return new Uint8Array();
+  return body instanceof Uint8Array ? body : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
 }

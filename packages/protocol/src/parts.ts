@@ -11,7 +11,7 @@ interface InStep {
   readonly step: number;
 }
 
-/** An agent begins a step. An ensemble has no single agent, so its `agent` is empty. */
+/** An agent begins a step. `agent` is empty for an ensemble, and may be for a step that was cancelled. */
 export interface StepBegins extends InStep {
   readonly type: "step";
   readonly agent: string;

@@ -1,7 +1,18 @@
 /** The parts of a task, and the two protocols that send whole chats. */
+
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { chatHandler, type TaskPart } from "@triad/client";
-import { DefaultChatTransport, isToolUIPart, readUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { chatHandler, chatListener, type TaskPart } from "@triad/client";
+import {
+  DefaultChatTransport,
+  isToolUIPart,
+  lastAssistantMessageIsCompleteWithApprovalResponses,
+  readUIMessageStream,
+  type UIMessage,
+  type UIMessageChunk,
+} from "ai";
 import OpenAI from "openai";
 import { expect, it } from "vitest";
 import type { House } from "./house.ts";
@@ -106,11 +117,27 @@ export function chatPageSuite(house: House): void {
     expect([textOf(done), done.parts.find(isToolUIPart)?.output]).toEqual(["One moment. R-650", "R-650"]);
   });
 
+  it("sends two approvals at once by itself, and gets all results", async () => {
+    const message = await read(await send("two", "hasty", "pay"));
+    const calls = message.parts.filter(isToolUIPart).filter(({ state }) => state === "approval-requested");
+    for (const call of calls)
+      Object.assign(call, { state: "approval-responded", approval: { ...call.approval, approved: call.type === "tool-again" } });
+    expect(lastAssistantMessageIsCompleteWithApprovalResponses({ messages: [message] })).toBe(true);
+    const done = await read(await send("two", "hasty", "pay", message), undefined, message);
+    expect(done.parts.filter(isToolUIPart).map(({ state }) => state)).toEqual(["output-denied", "output-available", "output-available"]);
+    expect(lastAssistantMessageIsCompleteWithApprovalResponses({ messages: [done] })).toBe(false);
+  });
+
   it("stops its task, and reaches no other route with the server's key", async () => {
     const input = house.input();
     await read(await send("stop", "painter", input));
-    expect((await handle(`${api}/stop/stop`, { method: "POST" })).status).toBe(204);
+    await using server = createServer(chatListener({ url: house.url, token: house.keys.full })).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    expect((await fetch(`http://127.0.0.1:${port}/api/chat/stop/stop`, { method: "POST" })).status).toBe(204);
     expect(await house.statuses(input)).toEqual(["cancelled"]);
+    const later = await read(await transport.reconnectToStream({ chatId: "stop" }));
+    expect(later.parts.find(isToolUIPart)).toMatchObject({ state: "output-available", input: { question: "Which colour?" } });
     expect((await handle(`${api}/completions`, { method: "POST" })).status).toBe(404);
   });
 }

@@ -27,6 +27,11 @@ export default defineTeam({
       const paid = Promise.resolve(turn.tools({ refund }).refund.execute({ amount: 650 }, { toolCallId: "1" }));
       return `One moment. ${await paid.catch(() => "Nothing.")}`;
     }),
+    // Two tools need an approval, and the third does not.
+    agent("hasty", async (turn) => {
+      const tools = turn.tools({ refund, again: refund, look: { ...refund, needsApproval: false } });
+      return (await Promise.allSettled(Object.entries(tools).map(([toolCallId, tool]) => tool.execute({}, { toolCallId })))).length;
+    }),
     // Its first attempt fails once the file exists that the input names.
     agent("waverer", async (turn) => {
       if (turn.attempt > 1) return "Certainly.";

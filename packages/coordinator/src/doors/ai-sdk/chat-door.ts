@@ -3,6 +3,7 @@
  * connection changes nothing. `POST …/stop` cancels the task.
  */
 import { encodeCanonical, TriadError } from "@triad/protocol";
+import type { UIMessageChunk } from "ai";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Caller } from "../../api/access/guard.ts";
 import { answerOf, toldOf } from "../../api/http/error-answers.ts";
@@ -56,7 +57,7 @@ class ChatDoor {
     const asked = readRequest(request.body);
     await this.ports.reads.current();
     const task = asked.answers.length > 0 ? await this.answer(caller, asked) : await this.take(caller, asked, request.body);
-    return this.stream(call, task, asked.answers.length > 0 ? asked.said.at(-1)?.text : undefined);
+    return this.stream(call, task, asked.answers.length > 0 ? asked : undefined);
   }
 
   async resume(call: DoorCall): Promise<unknown> {
@@ -101,39 +102,51 @@ class ChatDoor {
       throw new TriadError("TRIAD_TASK_NOT_FOUND", "The question of this chat is not known. It may have been removed.");
     const open = openQuestions(this.ports.state, this.ports.reads.found(task));
     const desk = new Desk(this.ports, caller);
-    let answered = answers.at(-1)?.question ?? "";
+    let answered: string | undefined;
     for (const one of answers) {
       const question = open.find(({ id }) => id === one.question);
       // An earlier request, or somebody else, has answered it.
       if (question === undefined) continue;
       const complaint = await desk.answer(question, one.value, desk.digest(question.id), user);
       if (complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", complaint);
-      answered = one.question;
+      answered ??= one.question;
     }
-    return { task, answered, left: nothingLeft };
+    return { task, answered: answered ?? answers.at(-1)?.question ?? "", left: nothingLeft };
   }
 
-  /** @param seen the text of the message that the stream continues */
-  private async stream(call: DoorCall, task: ChatTask, seen = ""): Promise<void> {
-    if (!(await sendEvents(call, this.lines(task, seen, call.signal), { "x-vercel-ai-ui-message-stream": "v1" }))) await task.left();
+  /** @param page the request whose last message the stream continues */
+  private async stream(call: DoorCall, task: ChatTask, page?: UiRequest): Promise<void> {
+    if (!(await sendEvents(call, lines(this.chunks(task, page, call.signal)), { "x-vercel-ai-ui-message-stream": "v1" })))
+      await task.left();
   }
 
-  /** @yields server-sent events. If the request answered a question, only what came after it */
-  private async *lines({ task, answered }: ChatTask, seen: string, signal: AbortSignal): AsyncGenerator<string> {
+  /** If the request answered a question, only what came after it, and the results that the page lacks. */
+  private async *chunks({ task, answered }: ChatTask, page: UiRequest | undefined, signal: AbortSignal): AsyncGenerator<UIMessageChunk> {
     const chunks = new UiChunks();
+    const all = partsOf(task, this.ports, signal);
+    const parts = answered === undefined ? all : withoutRepetition(all, answered, page?.said.at(-1)?.text ?? "");
+    const isLacking = (chunk: UIMessageChunk): boolean =>
+      chunk.type.startsWith("tool-output") && "toolCallId" in chunk && page?.unfinished.includes(chunk.toolCallId) === true;
+    const lacking: UIMessageChunk[] = [];
     let isOurs = answered === undefined;
-    if (isOurs) for (const chunk of chunks.begin(`answer-${task}`)) yield dataLine(chunk);
-    const parts = partsOf(task, this.ports, signal);
-    for await (const part of answered === undefined ? parts : withoutRepetition(parts, answered, seen)) {
-      for (const chunk of chunks.next(part)) if (isOurs) yield dataLine(chunk);
-      if (!isOurs && part.type === "answer" && part.id === answered) {
-        isOurs = true;
-        for (const chunk of chunks.begin(`answer-${task}`)) yield dataLine(chunk);
-      }
-      if (part.type === "waits") break;
+    if (isOurs) yield* chunks.begin(`answer-${task}`);
+    for await (const part of parts) {
+      const isLast = part.type === "waits" || part.type === "end";
+      if (isOurs) yield* chunks.next(part);
+      else if (!isLast) lacking.push(...[...chunks.next(part)].filter(isLacking));
+      // An error keeps the page from sending the same answer again and again.
+      else yield { type: "error", errorText: "This question is over." };
+      if (isLast) return;
+      if (part.type !== "answer" || part.id !== answered) continue;
+      isOurs = true;
+      yield* [...chunks.begin(`answer-${task}`), ...lacking];
     }
-    yield "data: [DONE]\n\n";
   }
+}
+
+async function* lines(chunks: AsyncIterable<UIMessageChunk>): AsyncGenerator<string> {
+  for await (const chunk of chunks) yield dataLine(chunk);
+  yield "data: [DONE]\n\n";
 }
 
 const chatOf = ({ request }: Pick<DoorCall, "request">): string => (request.params as { readonly chat: string }).chat;

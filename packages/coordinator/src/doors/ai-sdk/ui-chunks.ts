@@ -4,7 +4,7 @@
  * U1: `reset-step` removes everything since the last `start-step`. So a new step begins after each result. Otherwise recorded tool calls would vanish with a text
  * that is void.
  * U2: A page sends an answer by itself once all tools of the last step have a result that were not called by the server. So tools of agents are marked, and a
- * question is alone in its step once it is answered.
+ * step lasts while a question is open. It ends with the answer.
  */
 
 import type { Part, QuestionPart } from "@triad/protocol";
@@ -19,9 +19,15 @@ export class UiChunks {
   /** The text of the agent's step: before the last `start-step`, and since then. */
   private before = "";
   private now = "";
+  /** Ids of the questions that are no approvals, and of all that lack an answer. */
+  private readonly asked = new Set<string>();
+  private readonly open = new Set<string>();
 
   /** @param message the id of the answer. A page that comes back gets it again with the same id */
   *begin(message: string): Generator<UIMessageChunk> {
+    this.before += this.now;
+    this.now = "";
+    this.text = undefined;
     yield { type: "start", messageId: message };
     yield { type: "start-step" };
   }
@@ -54,6 +60,7 @@ export class UiChunks {
         yield* this.endText();
         return yield* this.ask(part);
       case "answer":
+        this.open.delete(part.id);
         // An approval ends with the result of its tool.
         if (!this.asked.has(part.id)) return;
         yield { type: "tool-output-available", toolCallId: part.id, output: part.answer ?? null };
@@ -68,9 +75,8 @@ export class UiChunks {
     }
   }
 
-  private readonly asked = new Set<string>();
-
   private *ask({ id, call, text, choices, schema }: QuestionPart): Generator<UIMessageChunk> {
+    this.open.add(id);
     if (call !== undefined) {
       yield { type: "tool-approval-request", approvalId: id, toolCallId: call };
       return;
@@ -97,6 +103,8 @@ export class UiChunks {
 
   /** Follows U1 and U2. */
   private *nextStep(): Generator<UIMessageChunk> {
+    if (this.open.size > 0) return;
+    yield* this.endText();
     this.before += this.now;
     this.now = "";
     yield { type: "finish-step" };

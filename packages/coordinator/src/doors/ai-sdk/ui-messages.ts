@@ -36,6 +36,8 @@ export interface UiRequest {
   readonly again: boolean;
   /** If the last message is the agent's: answers to its questions. */
   readonly answers: readonly GivenAnswer[];
+  /** The tool calls of that message that have no result yet. */
+  readonly unfinished: readonly string[];
   readonly agent?: string;
   readonly user?: string;
 }
@@ -57,6 +59,7 @@ export function readRequest(body: unknown): UiRequest {
   const agent = model?.replace(/^triad(?:\/|$)/, "") ?? "";
   return {
     ...{ chat: id, said, message: last?.id ?? "", again: trigger === "regenerate-message", answers },
+    unfinished: (last?.parts ?? []).flatMap(({ state, toolCallId }) => (state?.startsWith("output") === true ? [] : (toolCallId ?? []))),
     ...(agent === "" ? {} : { agent }),
     ...(user === undefined ? {} : { user }),
   };

@@ -45,7 +45,7 @@ export function toolResult(standing: Standing, isError: boolean, complaint?: str
   const about = {
     task: id,
     conversation,
-    status: question === undefined ? status : "waiting",
+    status: record.phase === "ended" ? status : question === undefined ? "running" : "waiting",
     questionId: question?.id,
     schema: question?.schema,
   };

@@ -78,6 +78,7 @@ class Follower {
         this.shown = undefined;
         step++;
       } else if (task.phase === "ended") {
+        yield* this.unfinished(task, step);
         yield await this.end(task);
         return;
       } else {
@@ -106,6 +107,17 @@ class Follower {
     yield* this.shown?.next(withOutput(withLive(this.recorded.scene, live), output), true) ?? [];
     this.live.clear();
     yield { type: "stepEnd", step: n, outcome: record.outcome, usage: record.usage };
+  }
+
+  /** What a step did before its task failed or was cancelled. */
+  private async *unfinished(task: TaskRecord, n: number): AsyncGenerator<Part, void> {
+    const { scene } = await RecordedStep.read(this.ports.state, task, n, this.textOf);
+    if (scene.length === 0) return;
+    const isKnown = this.shown !== undefined;
+    const members = task.failedStep?.members ?? [];
+    yield* this.begin(n, members.length === 1 ? (members[0]?.agent ?? "") : "");
+    // A reader of the live text has more of it than the log.
+    yield* this.shown?.next(isKnown ? scene.filter((item) => typeof item !== "string") : scene, false) ?? [];
   }
 
   private async *open(task: TaskRecord): AsyncGenerator<Part, void> {
