@@ -108,6 +108,8 @@ export interface Tool {
 
 /** A tool for both `generate` and the AI SDK's own functions. */
 export type AnyTool = ToolSet[string] & Tool;
+/** Tools by name, or a list of tools that have a `name`. */
+export type ToolGroup = Readonly<Record<string, unknown>> | readonly object[];
 export type ServerTools = ToolSet & Readonly<Record<string, AnyTool>>;
 
 export interface ToolCallOptions {
@@ -353,8 +355,8 @@ export interface Turn {
    * and the task's budget, as with `generate`. Default: the agent's model.
    */
   model(model?: AnyModel): LanguageModelV4;
-  /** Wraps tools for the functions of the AI SDK. Each call becomes an effect, and a tool with `needsApproval` waits for a person, as with `generate`. */
-  tools<T extends Readonly<Record<string, unknown>>>(tools: T): T;
+  /** Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an effect, and a tool with `needsApproval` waits for a person. */
+  tools<T extends ToolGroup>(tools: T): T;
   /**
    * The tools of an MCP server, for `generate` or `tools`: `await turn.mcp("https://…/mcp")`, `await turn.mcp("npx some-server")`. The list of tools is
    * recorded. Later starts connect to the server only when a tool is called. The connection is closed when the step ends.

@@ -92,8 +92,8 @@ test.each(["turn.generate", "turn.tools"])("a tool of %s gets the values of its 
 
 test("turn.tools refuses a tool whose calls it can't record, and passes on those that run elsewhere", async () => {
   const given: Readonly<Record<string, unknown>> = {
-    // As in the OpenAI Agents SDK, in LangChain and in Anthropic's SDK.
-    agents: { type: "function", parameters: {}, invoke: () => "" },
+    // A computer of the OpenAI Agents SDK, a runnable of LangChain, and a tool of Anthropic's SDK.
+    agents: { type: "computer", computer: {} },
     chain: new (class {
       readonly schema = {};
       invoke(): string {

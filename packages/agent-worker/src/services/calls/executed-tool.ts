@@ -10,12 +10,12 @@ const HELPERS: ReadonlySet<string> = new Set([
 
 /**
  * False for tools that run at the provider, and for those whose calls the SDK hands back to the step.
- * @throws TriadError TRIAD_STEP_INVALID for a tool of another framework, which would run unrecorded, and again in a later start
+ * @throws TriadError TRIAD_STEP_INVALID for a tool of an unknown framework, which would run unrecorded, and again in a later start
  */
 export function isExecuted(name: string, tool: Tool): boolean {
   if (typeof tool?.execute === "function") return true;
   if (typeof tool === "object" && tool !== null) {
-    if (String(tool.type).startsWith("provider")) return false;
+    if (String(tool.type).startsWith("provider") || tool.type === "hosted_tool") return false;
     const own = Object.entries(tool).find(([option, value]) => typeof value === "function" && !HELPERS.has(option));
     if ("inputSchema" in tool && own === undefined) return false;
   }

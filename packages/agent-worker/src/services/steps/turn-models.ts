@@ -4,11 +4,13 @@ import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/pro
 import { type Dispatch, type Json, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../../define.ts";
-import type { AnyEmbeddingModel, AnyModel, Generated, GenerateOptions, McpServer, Tool, ToolCallOptions } from "../../turn.ts";
+import type { AnyEmbeddingModel, AnyModel, Generated, GenerateOptions, McpServer, Tool, ToolCallOptions, ToolGroup } from "../../turn.ts";
 import { withChangeNote } from "../calls/approval.ts";
 import { isExecuted } from "../calls/executed-tool.ts";
-import { asJson, callTool, checkToolName, endsStep, ToolRefused } from "../calls/tool-call.ts";
+import { foreignTool, nameInList } from "../calls/foreign-tools.ts";
+import { asJson, callTool, checkToolName, endsStep, ToolRefused, type ToolUse } from "../calls/tool-call.ts";
 import { inputOf } from "../calls/tool-input.ts";
+import { UnrecordedTools } from "../calls/unrecorded-tools.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { labelOf, type Model, type ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
@@ -43,6 +45,7 @@ export class TurnModels {
   readonly clock: ModelClock;
   private readonly ports: TurnModelsPorts;
   private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  private readonly unrecorded = new UnrecordedTools();
   private readonly links: McpLink[] = [];
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
   private ended: { readonly error: unknown } | undefined;
@@ -111,6 +114,7 @@ export class TurnModels {
         load: async () => (await load()).model,
         replay: async (answer) => (await load()).replay(answer),
         answered: (answer) => {
+          for (const warning of this.unrecorded.warnings(this.last?.answer)) ports.log().warn(warning);
           this.last = { model: labelOf(chosen), answer };
         },
         checkTools: () => this.checkTools(),
@@ -137,8 +141,9 @@ export class TurnModels {
   }
 
   /** The same tools, with their calls recorded as effects. Tools that the provider runs itself are left as they are. */
-  tools<T extends Readonly<Record<string, unknown>>>(tools: T): T {
+  tools<T extends ToolGroup>(tools: T): T {
     this.checkLevel("turn.tools");
+    if (Array.isArray(tools)) return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
     return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)])) as T;
   }
 
@@ -147,23 +152,19 @@ export class TurnModels {
     needsLevel1(this.ports.dispatch.level, what);
   }
 
-  private tool(name: string, tool: Tool): Tool {
-    if (!isExecuted(name, tool)) return tool;
+  private tool(name: string, tool: Tool): object {
+    this.unrecorded.exempt(name);
+    const foreign = foreignTool(name, tool, (use) => this.use(use));
+    if (foreign === undefined && !isExecuted(name, tool)) return tool;
     checkToolName(name);
+    if (foreign !== undefined) return foreign;
     const { needsApproval: _, toModelOutput: outputOf = plainOutput, ...rest } = tool;
     /** Arguments that people have changed, by the id of the call. */
     const changes = new Map<string, Json>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
-      const ports = this.modelPorts;
-      try {
-        const { toolCallId } = options;
-        changes.delete(toolCallId); // Some models use an id again.
-        return await callTool({ name, tool, input, toolCallId, options, onChanged: (known) => changes.set(toolCallId, known) }, ports);
-      } catch (error) {
-        const isTold = error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
-        if (!isTold) this.ended ??= { error };
-        throw error;
-      }
+      const { toolCallId } = options;
+      changes.delete(toolCallId); // Some models use an id again.
+      return this.use({ name, tool, input, toolCallId, options, onChanged: (known) => changes.set(toolCallId, known) });
     };
     const toModelOutput = (end: { readonly toolCallId: string }): unknown => {
       const changed = changes.get(end.toolCallId);
@@ -173,6 +174,17 @@ export class TurnModels {
       );
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
+  }
+
+  private async use(use: ToolUse): Promise<unknown> {
+    const ports = this.modelPorts;
+    try {
+      return await callTool(use, ports);
+    } catch (error) {
+      const isTold = error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
+      if (!isTold) this.ended ??= { error };
+      throw error;
+    }
   }
 
   private get modelPorts(): ModelPorts {

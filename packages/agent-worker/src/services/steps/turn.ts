@@ -38,6 +38,7 @@ import type {
   Recalled,
   ResultOptions,
   ServerTools,
+  ToolGroup,
   Turn,
   Typed,
 } from "../../turn.ts";
@@ -288,7 +289,7 @@ export class StepTurn implements Turn {
     return this.models.recorded(model);
   }
 
-  tools<T extends Readonly<Record<string, unknown>>>(tools: T): T {
+  tools<T extends ToolGroup>(tools: T): T {
     return this.models.tools(tools);
   }
 
