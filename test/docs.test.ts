@@ -5,7 +5,11 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 
 const root = resolve(import.meta.dirname, "..");
-const pages = ["README.md", "CONTRIBUTING.md", ...globSync("{docs,examples,research}/**/*.md", { cwd: root })];
+const pages = [
+  "README.md",
+  "CONTRIBUTING.md",
+  ...globSync("{docs,examples,research}/**/*.md", { cwd: root, exclude: ["**/node_modules"] }),
+];
 const decisions = globSync("docs/internals/decisions/[0-9]*.md", { cwd: root }).sort();
 
 const proseOf = (page: string): string => readFileSync(join(root, page), "utf8").replace(/```[\s\S]*?```/g, "");

@@ -3,7 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { saveCompiledCode } from "@triad/testkit";
 import { adoption } from "./adoption.ts";
+import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
+import { frameworks } from "./frameworks.ts";
 import { judges } from "./judges.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
 import { tarballs } from "./tarballs.ts";
@@ -118,4 +120,18 @@ const released: Part = {
   },
 };
 
-export const PARTS: readonly Part[] = [lint, types, unused, tests, tarballs, adoption, mutants, experiments, released, judges, acceptance];
+export const PARTS: readonly Part[] = [
+  lint,
+  types,
+  unused,
+  tests,
+  tarballs,
+  adoption,
+  mutants,
+  experiments,
+  released,
+  judges,
+  frameworks,
+  chatExample,
+  acceptance,
+];

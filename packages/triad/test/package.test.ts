@@ -32,7 +32,7 @@ it("the package triad has the dependencies of the packages that it contains, and
 it("packages/testkit names only tools that a script or a test uses", () => {
   const files = globSync("{scripts,bench,research,examples,test,packages/*/{test,src,build}}/**/*.{ts,tsx,js}", {
     cwd: root,
-    exclude: ["test/released/**"],
+    exclude: ["test/released/**", "**/node_modules"],
   });
   const sources = files.map((file) => read(file)).join("\n");
   const isUsed = (name: string): boolean =>
