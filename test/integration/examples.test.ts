@@ -41,8 +41,8 @@ const blocks = PAGES.flatMap(blocksOf);
 const isRunBeside = (page: string): boolean => page.startsWith("examples/");
 const SHELL: ReadonlySet<string> = new Set(["sh", "bash"]);
 const SOURCE: ReadonlySet<string> = new Set(["ts", "tsx"]);
-/** Output, diagrams, data, and web pages, whose libraries are not installed here. */
-const NO_EXAMPLE: ReadonlySet<string> = new Set(["jsx", "", "text", "json", "jsonl", "yaml", "mermaid"]);
+/** Output, diagrams, data, web pages and Python, whose libraries are not installed here. */
+const NO_EXAMPLE: ReadonlySet<string> = new Set(["jsx", "python", "", "text", "json", "jsonl", "yaml", "mermaid"]);
 
 /** The commands of a shell block, without comments and with continued lines joined. */
 function commandsOf({ text }: Block): readonly string[] {
