@@ -124,7 +124,8 @@ export function chatPageSuite(house: House): void {
       Object.assign(call, { state: "approval-responded", approval: { ...call.approval, approved: call.type === "tool-again" } });
     expect(lastAssistantMessageIsCompleteWithApprovalResponses({ messages: [message] })).toBe(true);
     const done = await read(await send("two", "hasty", "pay", message), undefined, message);
-    expect(done.parts.filter(isToolUIPart).map(({ state }) => state)).toEqual(["output-denied", "output-available", "output-available"]);
+    const states = done.parts.filter(isToolUIPart).map(({ type, state }) => `${type} ${state}`);
+    expect(states.sort()).toEqual(["tool-again output-available", "tool-look output-available", "tool-refund output-denied"]);
     expect(lastAssistantMessageIsCompleteWithApprovalResponses({ messages: [done] })).toBe(false);
   });
 
