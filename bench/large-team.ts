@@ -17,12 +17,14 @@ import { Router } from "../packages/coordinator/src/leader/router/router.ts";
 import { StateStore } from "../packages/coordinator/src/log/disk/state-store.ts";
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";
 import { Checkpoints } from "../packages/coordinator/src/rules/state/checkpoint.ts";
+import { keys } from "../packages/coordinator/src/rules/state/keys.ts";
 import { digestOf } from "../packages/coordinator/src/rules/state/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import {
   type Command,
   embedText,
   encodeCanonical,
+  FEATURE_LEVEL,
   quantiseRouting,
   ROUTING_DIM,
   type StepFinished,
@@ -75,6 +77,7 @@ async function measure(agents: number): Promise<Record<string, string>> {
   const state = StateStore.open(folder, (error) => {
     throw error;
   });
+  state.commit(new Map([[keys.level, { level: FEATURE_LEVEL }]]), { index: 1, term: 1 });
   const checkpoints = new Checkpoints(state, sha256);
   const index = LiveIndex.of(state);
   const load = new Load(index, new WaitingQueue());
@@ -132,6 +135,11 @@ async function measure(agents: number): Promise<Record<string, string>> {
       ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, serviceMs: 1, next, assign: [] },
     };
   };
+  const firstText = (): string => {
+    const started = used();
+    planned(open(1e6, { embedding: index.texts.embedding(state, { input: "hello" }) }));
+    return (used() - started).toFixed(0);
+  };
   const row = {
     agents: String(agents),
     manifestKiB: (bytes.length / 1024).toFixed(0),
@@ -139,7 +147,8 @@ async function measure(agents: number): Promise<Record<string, string>> {
     registerMs: registeredMs.toFixed(0),
     openBySkill: timed((n) => open(1e6 + n, { requires: { work: 1 } })),
     openByRareSkill: timed((n) => open(1e6 + n, { requires: { [`subject-${n % 100}`]: 1 } })),
-    openByText: timed((n) => open(1e6 + n, { embedding: quantiseRouting(embedText(sentence(n * 10), ROUTING_DIM)) })),
+    firstTextMs: firstText(),
+    openByText: timed((n) => open(1e6 + n, { embedding: index.texts.embedding(state, { input: sentence(n * 10) }) })),
     handoffNamed: timed((n) => finish(n, { kind: "handoff", to: `agent-${agents - 1}` })),
     handoffBySkill: timed((n) => finish(n, { kind: "handoff", requires: { work: 1 } })),
     wholeStep: steps(),

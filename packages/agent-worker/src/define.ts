@@ -3,6 +3,7 @@
  * coordinators: whether the step size alpha keeps the proven bound.
  */
 import {
+  type AgentManifest,
   type AgentName,
   isFactName,
   isToken,
@@ -10,14 +11,16 @@ import {
   type ModelLimits,
   NEGOTIATION_WEIGHTS,
   type NegotiationManifest,
+  ROUTING_AGENT,
   STEP_POLICIES,
   TriadError,
 } from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate, type Template } from "./core/index.ts";
+import { ROUTING_FIELDS, type RoutingConfig, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { labelOf } from "./services/model.ts";
 import type { Price } from "./services/models/price.ts";
-import type { AnyEmbeddingModel, AnyModel, StepResult, Turn } from "./turn.ts";
+import type { AnyEmbeddingModel, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 /** @typeParam M type of `model`: a name, or a model object of the AI SDK */
 export interface AgentConfig<M extends AnyModel = string> {
@@ -28,6 +31,10 @@ export interface AgentConfig<M extends AnyModel = string> {
   readonly capabilities?: Readonly<Record<string, number>>;
   /** Sentences that this agent should answer. The router uses them to choose an agent for free text. */
   readonly examples?: readonly string[];
+  /** What this agent is for. The router reads it in place of the prompt. */
+  readonly description?: string;
+  /** The tools of `turn.generate`, unless the call names others. The router reads their names and descriptions. */
+  readonly tools?: Readonly<Record<string, Tool>>;
   /** A model object of the AI SDK, or `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.gguf` or `replay:FILE`. Not needed if the step asks no model. */
   readonly model?: M;
   /** Limits of the model's endpoint. They hold for the whole cluster, across all agents that use this model. */
@@ -54,18 +61,29 @@ export interface TeamConfig {
   /** All skills that agents may have and steps may require. Default: all skills that the agents name. */
   readonly skills?: readonly string[];
   readonly negotiation?: Partial<Omit<NegotiationManifest, "experiment">>;
-  /** The model of `turn.embed`. Without a price, it costs nothing. */
-  readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price?: { readonly inputUsdPerMillion: number } };
+  /** The model whose vectors serve routing, `turn.recall` and `turn.embed`. */
+  readonly embedding?: {
+    readonly model: AnyEmbeddingModel;
+    /** Without it, the model costs nothing. */
+    readonly price?: { readonly inputUsdPerMillion: number };
+    /** How long routing and `turn.recall` wait for it. Then they use the built-in vectors. Default: 2,000. */
+    readonly withinMs?: number;
+    /** `false`: only `turn.embed` uses it. */
+    readonly compares?: boolean;
+  };
+  /** Without it, each text goes to the best agent, however badly that fits. */
+  readonly routing?: RoutingConfig;
   readonly agents: readonly AgentConfig<AnyModel>[];
 }
 
 /** An agent with every default filled in. */
-export interface AgentDefinition {
+export interface AgentDefinition extends Pick<AgentManifest, "description" | "toolTexts" | "routing"> {
   readonly name: string;
   readonly prompt: { readonly template: string; readonly version: number };
   readonly template: Template;
   readonly capabilities: Readonly<Record<string, number>>;
   readonly examples: readonly string[];
+  readonly tools?: Readonly<Record<string, Tool>>;
   /** The model's name. For a model object of the AI SDK: its provider and its name. */
   readonly model: string | undefined;
   /** Set if the author gave a model object of the AI SDK. */
@@ -73,7 +91,7 @@ export interface AgentDefinition {
   readonly limits?: ModelLimits;
   readonly price: Price;
   /** As the team declares it. */
-  readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price: Price };
+  readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price: Price; readonly withinMs: number; readonly compares: boolean };
   readonly timeoutMs: number;
   readonly retry: { readonly attempts: number; readonly backoffMs: number };
   readonly concurrency: number;
@@ -138,6 +156,13 @@ const agentSchema = z.strictObject({
   }),
   capabilities: z.record(skill, share).default({}),
   examples: z.array(z.string().min(1).max(limits.EXAMPLE_LENGTH_MAX)).max(limits.EXAMPLES_MAX).default([]),
+  description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
+  tools: z.exactOptional(
+    z.record(
+      z.string(),
+      z.custom<Tool>((value) => typeof value === "object" && value !== null, "must be a tool"),
+    ),
+  ),
   model: modelSchema<Exclude<AnyModel, string>>("doGenerate").optional(),
   price: z
     .strictObject({
@@ -166,6 +191,10 @@ const agentSchema = z.strictObject({
   step: z.custom<AgentDefinition["step"]>((value) => typeof value === "function", "must be a function"),
 });
 
+const routingSchema = agentSchema
+  .pick({ model: true, price: true, limits: true })
+  .extend({ ...ROUTING_FIELDS, fallback: z.exactOptional(name) });
+
 const teamSchema = z.strictObject({
   name,
   skills: z.array(skill).max(limits.SKILLS_MAX).optional(),
@@ -186,8 +215,11 @@ const teamSchema = z.strictObject({
         .strictObject({ inputUsdPerMillion: usd })
         .default({ inputUsdPerMillion: 0 })
         .transform((price) => ({ ...price, outputUsdPerMillion: 0 })),
+      withinMs: z.number().int().min(1).max(30_000).default(2_000),
+      compares: z.boolean().default(true),
     }),
   ),
+  routing: z.exactOptional(routingSchema),
   agents: z.array(agentSchema).min(1).max(limits.AGENTS_MAX),
 });
 
@@ -206,9 +238,9 @@ export function defineTeam(config: TeamConfig): TeamDefinition {
       parsed.error.issues.map((issue) => `${placeOf(issue.path, config)}: ${messageOf(issue)}`),
     );
   }
-  const team = parsed.data;
+  const { team, problems } = withRouting(parsed.data);
   const skills = team.skills ?? [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
-  const problems = problemsOf(team, skills);
+  problems.push(...problemsOf(team, skills));
   const templates = new Map<string, Template>();
   const templateErrors: TriadError[] = [];
   for (const agent of team.agents) {
@@ -241,6 +273,24 @@ export function defineTeam(config: TeamConfig): TeamDefinition {
     agents: Object.freeze(agents),
     [TEAM]: true,
   });
+}
+
+/** Adds what the router reads of the agents' tools, and the routing agent if the team needs one. */
+function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly problems: string[] } {
+  const agents = given.agents.map((agent) => (agent.tools === undefined ? agent : { ...agent, toolTexts: toolTextsOf(agent.tools) }));
+  const embedding = given.embedding?.compares === true;
+  if (given.routing === undefined && (!embedding || agents.length === 1)) return { team: { ...given, agents }, problems: [] };
+  const { model, price, limits: own, ...settings } = given.routing ?? routingSchema.parse({ minConfidence: 0 });
+  const { routing, step, problems } = routingAgentOf(settings, agents, { model: model !== undefined, embedding });
+  const declared = { name: ROUTING_AGENT, prompt: { template: "You choose the agent for a message." }, step, model, price };
+  // The texts of all agents may pass through it.
+  const router = {
+    ...agentSchema.parse(declared),
+    ...(own === undefined ? {} : { limits: own }),
+    concurrency: limits.CONCURRENCY_MAX,
+    routing,
+  };
+  return { team: { ...given, agents: [...agents, router] }, problems: [...problems] };
 }
 
 /** Problems that the schema can't see: duplicate and unknown names. */

@@ -40,6 +40,7 @@ export {
 export { type AgentConfig, type AgentDefinition, defineAgent, defineTeam, isTeam, type TeamConfig, type TeamDefinition } from "./define.ts";
 export { defineTool, type ToolConfig } from "./define-tool.ts";
 export { digestOf, manifestOf } from "./manifest.ts";
+export type { RoutingConfig } from "./routing-agent.ts";
 export type {
   Answer,
   AnyEmbeddingModel,

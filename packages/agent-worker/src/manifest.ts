@@ -2,7 +2,7 @@
  * Builds the manifest: the team as the coordinators know it, with everything that `defineTeam` declares, but no code and no paths. Only workers use views and
  * prices. They are included so that workers with different ones do not pass for the same team.
  *
- * The idf table and the prototypes of the examples are computed here because they need logarithms and square roots, which apply must not use. The same team
+ * The idf table and the prototypes of the examples are for clusters below feature level 2, whose rules expect them. The same team
  * file gives the same bytes on every machine, so all workers of a team get the same digest.
  */
 import { hash } from "node:crypto";
@@ -67,6 +67,9 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     capabilities: agent.capabilities,
     examples: agent.examples,
     ...(agent.model === undefined ? {} : { model: agent.model }),
+    ...(agent.description === undefined ? {} : { description: agent.description }),
+    ...(agent.toolTexts === undefined ? {} : { toolTexts: agent.toolTexts }),
+    ...(agent.routing === undefined ? {} : { routing: agent.routing }),
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,

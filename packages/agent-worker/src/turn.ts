@@ -61,7 +61,7 @@ export interface PromptOptions {
 /** A model object of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.gguf`, `replay:FILE`. */
 export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageModelV2;
 
-/** An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`. */
+/** An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.onnx`. */
 export type AnyEmbeddingModel = string | EmbeddingModelV4 | EmbeddingModelV3 | EmbeddingModelV2<string>;
 
 /** An MCP server: its URL, or the command that starts it. The object forms add headers, arguments or environment variables. */
@@ -136,7 +136,7 @@ export interface GenerateOptions extends PromptOptions {
   readonly outputTokensMax?: number;
   /** What to do when the answer was lost with its worker, see {@link EffectOptions.onDoubt}. Default: `sameKey`. */
   readonly onDoubt?: OnDoubt;
-  /** Tools that the model may call, by name. Each call is an effect. */
+  /** Tools that the model may call, by name. Each call is an effect. Default: the agent's `tools`. */
   readonly tools?: Readonly<Record<string, Tool>>;
   /** Maximum number of times the model is asked when it calls tools. In the last round it must answer without them. Default: 8. */
   readonly roundsMax?: number;
@@ -333,7 +333,7 @@ export interface Turn {
    * on in this task has the role `user` and the agent's name.
    */
   messages(values?: Readonly<Record<string, Json | undefined>>, options?: PromptOptions): ModelMessage[];
-  /** The `k` events of the whole conversation that best match a query (default: 5). Older pages are loaded if needed and checked against the hash chain. */
+  /** The `k` events of the whole conversation that best match a query, by meaning and by words (default: 5). Older pages are loaded if needed and checked against the hash chain. */
   recall(query: string, k?: number): Promise<readonly Recalled[]>;
   /**
    * For the agent that judges or merges the answers of an ensemble: those answers in full, in the order of the members. Empty in any other step. A judge

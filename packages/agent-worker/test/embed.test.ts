@@ -32,8 +32,8 @@ test("asks the team's model once, and its cost counts", async () => {
     expect([error, output, usage]).toEqual([undefined, "[0.5,-2]", { tokensIn: 4, tokensOut: 0, costUsd: 2e-6 }]);
     expect(journal.map(({ name }) => name)).toEqual(["turn.embed"]);
     const named = await createModel(`openai-compatible:${baseURL}#small`, { teamUrl: import.meta.url, env: {} });
-    expect(await named.embed?.("hello", "the-key", new AbortController().signal)).toEqual({
-      vector: Float32Array.of(0.5, -2),
+    expect(await named.embed?.(["hello"], "the-key", new AbortController().signal)).toEqual({
+      vectors: [Float32Array.of(0.5, -2)],
       tokensIn: 4,
       tokensOut: 0,
     });

@@ -187,6 +187,8 @@ export interface ClusterView {
   readonly models?: readonly ModelLineView[];
 }
 
+export type Confidence = number;
+
 export interface ConversationView {
   readonly conversation: string;
   /** Id of the last event. It fixes the whole history. */
@@ -287,11 +289,15 @@ export interface ExplainView {
   readonly reason: RouteReason;
   readonly requires: Requirements | null;
   readonly candidates: readonly CandidateScore[];
+  /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
+  readonly confidence?: Confidence;
 }
 
 export interface FeedbackRequest {
   /** How good the result was, from 0 to 1. */
   readonly quality?: number;
+  /** The agent that should have got the task. The router sends it such texts from now on. */
+  readonly agent?: string;
   /** Share of the necessary facts that were known. Only counted in the metric triad_slot_recall, not stored. */
   readonly slotRecall?: number;
   /** The step to rate. Default: the last one. */
@@ -487,7 +493,7 @@ export interface QuestionList {
 
 export type Requirements = Readonly<Record<string, number>>;
 
-export type RouteReason = "best" | "nearTie" | "incumbent" | "only" | "named" | "explore" | "ensemble" | "retry" | "lost";
+export type RouteReason = "best" | "nearTie" | "incumbent" | "only" | "named" | "explore" | "ensemble" | "retry" | "lost" | "deferred" | "fallback";
 
 export interface RoutingDecision {
   readonly score: number;
@@ -495,6 +501,10 @@ export interface RoutingDecision {
   /** The best first, at most eight. */
   readonly candidates: readonly CandidateScore[];
   readonly reason: RouteReason;
+  /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
+  readonly confidence?: Confidence;
+  /** With `confidence`: how many texts the router had learned. */
+  readonly lessons?: number;
 }
 
 export interface Sample {

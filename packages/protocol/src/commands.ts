@@ -7,6 +7,7 @@ import { addKey, limitSpace, removeKey, who } from "./access.ts";
 import { bodyRefSchema } from "./body.ts";
 import { answerRulesSchema, chatAnswer, effectName, onDoubtSchema, outcomeSchema, place, verdictSchema } from "./effects.ts";
 import { WHEN_BUSY } from "./enums.ts";
+import { correctRouting, feedback } from "./feedback.ts";
 import { noteCluster } from "./history.ts";
 import { eachLabel } from "./labels.ts";
 import * as limits from "./limits.ts";
@@ -25,7 +26,7 @@ import {
   usageSchema,
   viewReportSchema,
 } from "./task.ts";
-import { CONTEXT_DIM, manifestSchema, ROUTING_DIM } from "./triple.ts";
+import { CONTEXT_DIM, MEANING_DIM, manifestSchema, ROUTING_DIM } from "./triple.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 const name = text(limits.NAME_LENGTH_MAX);
@@ -36,6 +37,8 @@ const request = text(limits.KEY_LENGTH_MAX);
 const assign = list(pickSchema, limits.ASSIGNMENTS_MAX);
 const member = whole.max(limits.ENSEMBLE_MAX);
 const step = { task: id, step: whole, member, fence: whole };
+/** int8. The second kind is that of clusters below feature level 2. */
+const textVector = z.union([vectorOf(MEANING_DIM), vectorOf(ROUTING_DIM)]);
 /** In (0, 1]. */
 const shareOfTasks = z.number().gt(0).max(1);
 
@@ -115,8 +118,8 @@ const openTask = z.object({
   key: optional(request),
   requestDigest: digest,
   ...taskOrder.shape,
-  /** int8[ROUTING_DIM] embedding of the input, for routing and for learning prototypes. Absent if the team has no examples. */
-  embedding: optional(vectorOf(ROUTING_DIM)),
+  /** The vector of the input, for routing and learning. Absent if the text decides nothing. */
+  embedding: optional(textVector),
   /** Log time, milliseconds since the epoch. */
   deadlineAt: optional(whole),
   /** Log time at which the task may begin. From feature level 1, like the fields up to `answers`. */
@@ -319,14 +322,11 @@ const startSlot = z.object({
   /** The next slot after `slot`. Absent if there is none. */
   nextAt: optional(whole),
   task: id,
-  embedding: optional(vectorOf(ROUTING_DIM)),
+  embedding: optional(textVector),
   assign,
 });
 /** A slot of a schedule has come. Proposed by the leader, which computes the times. */
 export interface StartSlot extends Shape<typeof startSlot> {}
-
-const feedback = z.object({ type: z.literal("Feedback"), task: id, step: optional(whole), quality: share, request });
-export interface Feedback extends Shape<typeof feedback> {}
 
 const setConfig = z.object({
   type: z.literal("SetConfig"),
@@ -369,6 +369,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   removeSchedule,
   startSlot,
   feedback,
+  correctRouting,
   setConfig,
   addKey,
   removeKey,

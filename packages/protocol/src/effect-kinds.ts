@@ -93,6 +93,19 @@ const KINDS: readonly EffectKind[] = [
     input: (input) => fieldOf(input, "text"),
     output: (output) => textOf((output as { readonly vector?: Json }).vector ?? output),
   },
+  {
+    fits: ({ name }) => name === "turn.compare",
+    endedBy: "worker",
+    work: "model",
+    operation: "embeddings",
+    labels: { ...RESULT, input: "Text" },
+    title: ({ input }) => withModel("comparison by meaning", input),
+    input: (input) => fieldOf(input, "text"),
+    output: (output) => {
+      const { result, problem } = output as { readonly result?: Json; readonly problem?: Json };
+      return textOf(result ?? problem ?? output);
+    },
+  },
   // Values that the step itself made, such as the time.
   { ...OWN_CALL, fits: ({ name }) => name.startsWith("turn."), work: "note" },
 ];

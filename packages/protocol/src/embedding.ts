@@ -1,10 +1,10 @@
 /**
- * The default embedder: signed hashing of word 1–2-grams and character 3–5-grams, scaled to unit length. It needs no model and gives the same vector on every
+ * Vectors of letters, for the evidence of steps and for routing below feature level 2: signed hashing of word 1–2-grams and character 3–5-grams, scaled to unit length. It needs no model and gives the same vector on every
  * machine. Not for use in apply, because it needs a square root and a logarithm. Apply gets the int8 form.
  */
 
 /** 32-bit FNV-1a over UTF-16 code units. A change here would invalidate all stored prototypes. */
-function hash(text: string, start: number, end: number, seed: number): number {
+export function hash(text: string, start: number, end: number, seed: number): number {
   let h = (0x811c9dc5 ^ seed) >>> 0;
   for (let i = start; i < end; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193) >>> 0;
   h ^= h >>> 15;
@@ -20,7 +20,12 @@ export function normaliseText(text: string): string {
     .trim();
 }
 
-/** Relative to 1 for a word. Routed real turns better than 0.35 (research/concierge/score/prototypes.ts: 0.905 against 0.898). */
+/** Splits a name into words: `hotel-bookDay` is about a hotel, a book and a day. */
+export function wordsOfName(name: string): string {
+  return name.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2").replace(/[^\p{L}\p{N}]+/gu, " ");
+}
+
+/** Relative to 1 for a word. Routed real turns better than 0.35 (0.905 against 0.898). */
 const CHARACTER_GRAM_WEIGHT = 0.6;
 
 /** Calls `add(bucketHash, weight)` for each feature of a text. */

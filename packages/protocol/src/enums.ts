@@ -12,7 +12,9 @@ export const AGGREGATES = ["first", "majority", "weighted", "merge", "judge"] as
 
 /** Why the router chose an agent. */
 export const ROUTE_REASONS = ["best", "nearTie", "incumbent", "only", "named", "explore", "ensemble", "retry", "lost"] as const;
-export type RouteReason = (typeof ROUTE_REASONS)[number];
+/** With those of teams that have `routing`. The list above is released, and so is its length. */
+export const ALL_ROUTE_REASONS = [...ROUTE_REASONS, "deferred", "fallback"] as const;
+export type RouteReason = (typeof ALL_ROUTE_REASONS)[number];
 
 /**
  * What to do with unfinished tasks of a conversation when a new one is submitted. `queue`: wait for them.

@@ -37,7 +37,6 @@ export type {
   EffectIntended,
   EffectResolved,
   EndTask,
-  Feedback,
   ForgetConversation,
   OpenTask,
   RegisterTeam,
@@ -68,8 +67,10 @@ export {
   normaliseText,
   quantiseRouting,
   quantiseScaled,
+  wordsOfName,
 } from "./embedding.ts";
 export { encodeLevelEntry, FEATURE_LEVEL, levelOfEntry } from "./feature-level.ts";
+export type { CorrectRouting, Feedback } from "./feedback.ts";
 export type { NoteCluster } from "./history.ts";
 export { isFinishedStep } from "./hot-checks.ts";
 export { localOf, momentOf } from "./local-time.ts";
@@ -115,10 +116,12 @@ export { requirementsSchema, strategySchema, viewReportSchema } from "./task.ts"
 export {
   type AgentManifest,
   CONTEXT_DIM,
+  MEANING_DIM,
   type NegotiationExperiment,
   type NegotiationManifest,
   type PromptManifest,
   type RetryManifest,
+  ROUTING_AGENT,
   ROUTING_DIM,
   type SkillStatistics,
   type TeamManifest,

@@ -119,7 +119,12 @@ export const KEY_LENGTH_MAX = 256;
 export const TEMPLATE_BYTES_MAX: number = 64 * KIB;
 export const EXAMPLES_MAX = 256;
 export const EXAMPLE_LENGTH_MAX = 512;
-/** Routing prototypes per agent. */
+export const DESCRIPTION_LENGTH_MAX = 2_048;
+/** Examples and phrases of a team that routes by an embedding model. Each step thread keeps their vectors. */
+export const EMBEDDED_TEXTS_MAX = 8_192;
+/** An agent remembers this many texts that were right for it, and as many that were wrong. */
+export const LESSONS_MAX = 256;
+/** Routing prototypes per agent, below feature level 2. */
 export const PROTOTYPES_MAX = 16;
 /** Feedback request ids kept per task, so that a repeated request has no effect. */
 export const FEEDBACK_KEPT = 8;

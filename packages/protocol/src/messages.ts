@@ -72,6 +72,14 @@ export const dispatchBodySchema = z.object({
   level: optional(whole),
   /** The step starts only to undo what it did. From feature level 2. */
   undoes: optional(z.literal(true)),
+  /** For the routing agent: the router's best candidates, best first. `bonus` is the rest of the score, in units of affinity. From feature level 2. */
+  choice: optional(
+    z.object({
+      confidence: z.number(),
+      lessons: whole,
+      candidates: list(z.object({ agent: token, affinity: z.number(), bonus: z.number(), isIncumbent: z.boolean() }), 8),
+    }),
+  ),
   /** Set if this step judges or merges the answers that these agents gave in the step before. From feature level 1. */
   joins: optional(z.object({ aggregate: aggregateSchema, agents: list(token, limits.ENSEMBLE_MAX) })),
 });

@@ -6,6 +6,8 @@ const REASONS: Readonly<Record<RouteReason, string>> = {
   nearTie: "one of several with nearly the best score",
   incumbent: "it was the previous agent, and no other was clearly better",
   only: "no other agent can take it",
+  deferred: "a model or the user chooses the agent",
+  fallback: "no other agent fits the text",
   named: "it was requested by name",
   explore: "chosen to learn how good it is",
   ensemble: "one of several that answer together",

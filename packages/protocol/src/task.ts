@@ -1,7 +1,7 @@
 /** Tasks, steps and routing decisions, as commands and messages hold them. */
 import { z } from "zod";
 import { aggregateNames } from "./aggregations.ts";
-import { ROUTE_REASONS } from "./enums.ts";
+import { ALL_ROUTE_REASONS } from "./enums.ts";
 import { isFactName, type Json } from "./json.ts";
 import * as limits from "./limits.ts";
 import { finite, id, json, list, optional, type Shape, table, text, token, whole } from "./schema-parts.ts";
@@ -61,7 +61,10 @@ const routing = z.object({
   runnerUp: name.nullable(),
   /** Best first. */
   candidates: list(candidate, 8),
-  reason: z.enum(ROUTE_REASONS),
+  reason: z.enum(ALL_ROUTE_REASONS),
+  /** If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had learned. From feature level 2. */
+  confidence: optional(finite),
+  lessons: optional(whole),
 });
 export interface RoutingDecision extends Shape<typeof routing> {}
 

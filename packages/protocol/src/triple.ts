@@ -10,8 +10,13 @@ import { nameKey } from "./task.ts";
 
 /** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
 export const CONTEXT_DIM = 256;
-/** Dimension of routing embeddings: hashed n-grams with the team's idf. */
+/** Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed from feature level 2 on. */
+export const MEANING_DIM = 512;
+/** Dimension of routing embeddings below that level: hashed n-grams with the team's idf. */
 export const ROUTING_DIM = 1024;
+
+/** The agent that `defineTeam` adds to a team whose routing needs a worker. */
+export const ROUTING_AGENT = "triad-router";
 
 const prompt = z.object({ template: text(limits.TEMPLATE_BYTES_MAX), version: whole });
 export interface PromptManifest extends Shape<typeof prompt> {}
@@ -27,8 +32,14 @@ const agent = z.object({
   prompt,
   /** Skill → prior quality. */
   capabilities: table(nameKey, share, limits.SKILLS_MAX),
-  /** Sentences that the agent should answer. They become its routing prototypes. */
+  /** Sentences that the agent should answer. */
   examples: list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX),
+  /** What it is for, in place of its prompt. From feature level 2, like `toolTexts` and `routing`. */
+  description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
+  /** The name and the description of each of its tools. */
+  toolTexts: optional(list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX)),
+  /** Only the routing agent has this. It gets the texts with a confidence below `modelBelow`. Below `minConfidence`, no agent fits. */
+  routing: optional(z.object({ minConfidence: share, modelBelow: share, fallback: optional(token) })),
   model: optional(text(512)),
   timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX),
   retry,
@@ -75,7 +86,7 @@ export const manifestSchema = z.object({
   /** Agent → its prototypes, each int8[ROUTING_DIM]. */
   prototypes: table(nameKey, list(vectorOf(ROUTING_DIM), limits.PROTOTYPES_MAX), limits.AGENTS_MAX),
 });
-/** Everything that `defineTeam` declares, and two derived values that apply can't compute because it has no logarithm: idf and prototypes. */
+/** Everything that `defineTeam` declares, and two derived values by which clusters below feature level 2 route: idf and prototypes. */
 export interface TeamManifest extends Shape<typeof manifestSchema> {}
 
 /** A row of M: statistics of an agent for a skill. All values are plain means with their weights. */

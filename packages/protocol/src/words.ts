@@ -92,6 +92,7 @@ export { answererOf, begunAt, type EffectWords, effectWords, questionWords } fro
 export type { AnswerRules, EffectOutcome, EffectVerdict, JournalEntry, OnDoubt, OpenEffect } from "./effects.ts";
 export {
   AGGREGATES,
+  ALL_ROUTE_REASONS,
   END_STATUSES,
   type EndStatus,
   NEGOTIATION_WEIGHTS,

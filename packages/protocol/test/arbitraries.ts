@@ -13,7 +13,7 @@ import type { DispatchBody, DispatchItem, Message, MessageKind, ProcessRun } fro
 import type { RequestSender } from "../src/requests.ts";
 import type { NextMove, Pick, Requirements, RoutingDecision, Strategy, TaskError } from "../src/task.ts";
 import type { TranscriptEvent } from "../src/transcript.ts";
-import { CONTEXT_DIM, ROUTING_DIM, type TeamManifest } from "../src/triple.ts";
+import { CONTEXT_DIM, MEANING_DIM, ROUTING_DIM, type TeamManifest } from "../src/triple.ts";
 
 const labelNames = Object.keys(LABELS) as string[] as unknown[] as (keyof Labels)[];
 const FORBIDDEN = new Set(["__proto__", "constructor", "prototype"]);
@@ -71,12 +71,29 @@ const strategy: fc.Arbitrary<Strategy> = fc.oneof(
 
 const taskError: fc.Arbitrary<TaskError> = record<TaskError>({ code: text(20), message: text(), details: json }, ["details"]);
 const parts = record({ time: finite, cost: finite, affinity: finite, quality: finite, incumbent: finite });
-const routing: fc.Arbitrary<RoutingDecision> = record<RoutingDecision>({
-  score: finite,
-  runnerUp: fc.option(token),
-  candidates: fc.array(record({ agent: token, score: finite, parts }), { maxLength: 8 }),
-  reason: fc.constantFrom("best", "nearTie", "incumbent", "only", "named", "explore", "ensemble", "retry", "lost"),
-});
+const routing: fc.Arbitrary<RoutingDecision> = record<RoutingDecision>(
+  {
+    score: finite,
+    runnerUp: fc.option(token),
+    candidates: fc.array(record({ agent: token, score: finite, parts }), { maxLength: 8 }),
+    reason: fc.constantFrom(
+      "best",
+      "nearTie",
+      "incumbent",
+      "only",
+      "named",
+      "explore",
+      "ensemble",
+      "retry",
+      "lost",
+      "deferred",
+      "fallback",
+    ),
+    confidence: share,
+    lessons: whole,
+  },
+  ["confidence", "lessons"],
+);
 const member = fc.integer({ min: 0, max: 31 });
 const pick: fc.Arbitrary<Pick> = record<Pick>(
   {
@@ -139,6 +156,9 @@ const manifest: fc.Arbitrary<TeamManifest> = record<TeamManifest>({
         prompt: record({ template: text(), version: whole }),
         capabilities: dictionary(name, share),
         examples: fc.array(text(), { maxLength: 3 }),
+        description: text(),
+        toolTexts: fc.array(text(), { maxLength: 3 }),
+        routing: record({ minConfidence: share, modelBelow: share, fallback: token }),
         model: text(),
         timeoutMs: fc.integer({ min: 1, max: 3_600_000 }),
         retry: record({ attempts: fc.integer({ min: 1, max: 100 }), backoffMs: fc.integer({ min: 0, max: 30_000 }) }),
@@ -149,7 +169,7 @@ const manifest: fc.Arbitrary<TeamManifest> = record<TeamManifest>({
           outputUsdPerMillion: fc.double({ min: 0, max: 1e6, noNaN: true }),
         }),
       },
-      ["model", "view", "price"],
+      ["description", "toolTexts", "routing", "model", "view", "price"],
     ),
     { minLength: 1, maxLength: 3 },
   ),
@@ -439,7 +459,11 @@ export const commandByType: { readonly [T in CommandType]: fc.Arbitrary<CommandO
     ["of", "passed", "nextAt", "embedding"],
   ),
   RetryTask: record<CommandOf<"RetryTask">>({ type: constant("RetryTask"), task: id, request: text(), who, assign }, ["who"]),
-  Feedback: record<CommandOf<"Feedback">>({ type: constant("Feedback"), task: id, step: whole, quality: share, request: text() }, ["step"]),
+  Feedback: record<CommandOf<"Feedback">>(
+    { type: constant("Feedback"), task: id, step: whole, quality: share, request: text(), embedding: vector(MEANING_DIM) },
+    ["step", "embedding"],
+  ),
+  CorrectRouting: record({ type: constant("CorrectRouting"), task: id, agent: token, embedding: vector(MEANING_DIM) }),
   SetConfig: record<CommandOf<"SetConfig">>(
     { type: constant("SetConfig"), retentionMs: whole, keyTtlMs: whole, experiment: fc.constant(true as const) },
     ["retentionMs", "keyTtlMs", "experiment"],
@@ -508,9 +532,14 @@ export const dispatchBody: fc.Arbitrary<DispatchBody> = record<DispatchBody>(
     openEffects: fc.array(openEffect, { maxLength: 3 }),
     level: whole,
     undoes: fc.constant(true as const),
+    choice: record({
+      confidence: share,
+      lessons: whole,
+      candidates: fc.array(record({ agent: token, affinity: finite, bonus: finite, isIncumbent: fc.boolean() }), { maxLength: 8 }),
+    }),
     joins: fc.record({ aggregate: fc.constantFrom("merge", "judge"), agents: fc.array(token, { maxLength: 3 }) }),
   },
-  ["deadlineAt", "budgetLeftUsd", "effects", "openEffects", "level", "undoes", "joins"],
+  ["deadlineAt", "budgetLeftUsd", "effects", "openEffects", "level", "undoes", "choice", "joins"],
 );
 
 const atLeastOne = fc.integer({ min: 1 });

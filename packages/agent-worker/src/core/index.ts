@@ -22,5 +22,6 @@ export { budgetOf } from "./view/budget.ts";
 export { buildView, VIEW_EVENTS_MAX, type View, type ViewInput } from "./view/build-view.ts";
 export type { ViewFact } from "./view/fact-view.ts";
 export { chooseNewest, type HandedOn, notShown } from "./view/newest-view.ts";
+export { type Meaning, relevanceOf } from "./view/relevance.ts";
 export { PROMPT_TOKENS_DEFAULT, type Prompt, renderPrompt } from "./view/render-prompt.ts";
 export type { ViewEvent } from "./view/text-view.ts";

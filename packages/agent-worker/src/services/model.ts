@@ -1,6 +1,6 @@
 /** The interface of a model. It is small on purpose: a provider takes an afternoon, a fake ten lines. */
 import type { LanguageModelV4, LanguageModelV4GenerateResult, LanguageModelV4StreamPart } from "@ai-sdk/provider";
-import type { Json } from "@triad/protocol";
+import { type Json, TriadError } from "@triad/protocol";
 import type { AnyEmbeddingModel, AnyModel } from "../turn.ts";
 
 /** A tool that the model may ask for. Whoever asked the model calls it. */
@@ -77,12 +77,12 @@ export interface ModelAnswer {
 /** Why the answer is incomplete: it reached the token limit, or the provider withheld the rest. */
 export type CutShort = "length" | "filter";
 
-/** The vector of a text. */
-export interface Embedded {
-  readonly vector: Float32Array;
-  readonly tokensIn: number;
-  readonly tokensOut: number;
-}
+/** Returns one vector for each text. @throws TriadError TRIAD_MODEL_FAILED */
+export type Embed = (
+  texts: readonly string[],
+  idempotencyKey: string,
+  signal: AbortSignal,
+) => Promise<{ readonly vectors: readonly Float32Array[]; readonly tokensIn: number; readonly tokensOut: number }>;
 
 export interface Model {
   /** Provider and model name, for metrics and messages. */
@@ -91,10 +91,18 @@ export interface Model {
   generate(request: ModelRequest, signal: AbortSignal): Promise<ModelAnswer>;
   /** Like `generate`, but passes on the pieces of the answer as they arrive. */
   stream(request: ModelRequest, signal: AbortSignal, piece: (text: string) => void): Promise<ModelAnswer>;
-  /** Absent if the model has no vectors. @throws TriadError TRIAD_MODEL_FAILED */
-  readonly embed?: (text: string, idempotencyKey: string, signal: AbortSignal) => Promise<Embedded>;
+  /** Absent if the model has no vectors. */
+  readonly embed?: Embed;
   /** The model as an AI SDK object, if it is behind a provider of the SDK. */
   readonly sdk?: LanguageModelV4;
+}
+
+/** A model that has only vectors. */
+export function embeddingModel(label: string, embed: Embed): Model {
+  const answersNothing = async (): Promise<never> => {
+    throw new TriadError("TRIAD_MODEL_FAILED", `${label} is an embedding model, which gives no answers`, { retryable: false });
+  };
+  return { label, generate: answersNothing, stream: answersNothing, embed };
 }
 
 /** A model for use with the AI SDK's own functions. */

@@ -5,7 +5,8 @@
  * - If the step asked a person, it starts again with the answer, as on a cluster. Recorded effects are not called again.
  * - A step that called something runs once more from its records (second-run.ts).
  */
-import { CONTEXT_DIM, type ErrorCode, embedText, type JournalEntry, type Json, TriadError } from "@triad/protocol";
+import { type ErrorCode, type JournalEntry, type Json, TriadError } from "@triad/protocol";
+import { resize } from "@triad/protocol/meaning";
 import pino from "pino";
 import { countTokens, unsettled } from "../core/index.ts";
 import type { AgentDefinition, TeamDefinition } from "../define.ts";
@@ -17,6 +18,7 @@ import type { Clock, EffectRecorder, SdkPorts, StepOutcome } from "../services/p
 import { ConversationMemory } from "../services/steps/conversation-memory.ts";
 import { StepRunner } from "../services/steps/step-runner.ts";
 import { sha256 } from "../sha256.ts";
+import { builtInVector } from "../text-vectors.ts";
 import type { AnyModel, Turn } from "../turn.ts";
 import { modelOfAnswers, type RecordedAnswers } from "./recorded-answers.ts";
 import { ClosedJournal, differenceOf } from "./second-run.ts";
@@ -245,9 +247,9 @@ function scriptedModel(script: ScriptedModel): Model {
 }
 
 /** The router's own vectors of texts, in place of those of a model. */
-const embedSimulated: NonNullable<Model["embed"]> = async (text) => ({
-  vector: embedText(text, CONTEXT_DIM),
-  tokensIn: countTokens(text),
+const embedSimulated: NonNullable<Model["embed"]> = async (texts) => ({
+  vectors: texts.map((text) => resize(builtInVector(text).slice())),
+  tokensIn: countTokens(texts.join(" ")),
   tokensOut: 0,
 });
 

@@ -2,12 +2,14 @@
  * Loads a team file as a worker's threads do, then exits. `up` runs this in a separate process before it starts anything. A team file outside of any checkout
  * can still import `triad` and `@triad/*`.
  */
+
 import { existsSync, fstatSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { Socket } from "node:net";
 import { resolve } from "node:path";
 import { finished } from "node:stream/promises";
 import { pathToFileURL } from "node:url";
+import type { TeamDefinition } from "@triad/agent-worker";
 import { isErrorCode, messageOf, TriadError } from "@triad/protocol/words";
 import { EXIT } from "../exit-code.ts";
 import { note } from "../output.ts";
@@ -60,12 +62,12 @@ async function handOver(text: string): Promise<void> {
 
 const HAND_OVER = 3;
 
-async function warnOfModels(
-  agents: readonly { readonly name: string; readonly model?: string | undefined; readonly modelObject?: unknown }[],
-  teamUrl: string,
-): Promise<void> {
-  if (agents.every(({ model }) => model === undefined)) return;
+async function warnOfModels(agents: TeamDefinition["agents"], teamUrl: string): Promise<void> {
+  const embedding = agents[0]?.embedding?.model;
+  if (embedding === undefined && agents.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
+  const missing = typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env: process.env }) : undefined;
+  if (missing !== undefined) note(`${TEAM_WARNING}the embedding model ${embedding} ${missing}`);
   for (const { name, model, modelObject } of agents) {
     // A model object made by the author brings its own provider and key, so there is nothing to check.
     const lacks = model === undefined || modelObject !== undefined ? undefined : modelLacks(model, { teamUrl, env: process.env });

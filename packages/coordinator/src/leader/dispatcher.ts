@@ -20,6 +20,7 @@ import type { AgentRecord, Budget, ConversationRecord, Member, TaskRecord } from
 import type { StateReader } from "../rules/state/state-reader.ts";
 import { factsByAge } from "./facts-by-age.ts";
 import type { Held, LiveIndex } from "./live/live-index.ts";
+import { choiceOf } from "./router/doubt.ts";
 import { SentTranscripts } from "./sent-transcripts.ts";
 
 interface Sent {
@@ -208,6 +209,7 @@ export class Dispatcher {
       ...(level === 0 ? {} : { level }),
       ...(task.undoing === undefined ? {} : { undoes: true as const }),
       ...joinsOf(tx, task),
+      ...choiceOf(member.routing),
     });
     const { id } = task;
     const { attempt, start, alone } = member;

@@ -16,7 +16,6 @@ import type { LiveIndex } from "./live/live-index.ts";
 import type { WaitingQueue } from "./live/waiting-queue.ts";
 import type { WorkerDirectory } from "./live/worker-directory.ts";
 import type { WaitingPlan } from "./planner.ts";
-import { InputEmbedder } from "./router/input-embedder.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
 import { TimerQueue } from "./timer-queue.ts";
@@ -67,8 +66,12 @@ export class LeaderDuties {
     this.ports = ports;
     this.assigner = new TaskAssigner({ ...ports, leads: () => this.leading });
     const { state, warn } = ports;
-    const embedder = new InputEmbedder(state);
-    this.schedules = new ScheduleDuty({ state, embed: (input) => embedder.embed(input), send: (command) => this.send(command), warn });
+    this.schedules = new ScheduleDuty({
+      state,
+      embed: (order) => ports.index.texts.embedding(state, order),
+      send: (command) => this.send(command),
+      warn,
+    });
   }
 
   /** This coordinator became the leader. Rebuilds all timers and queues from Φ. */

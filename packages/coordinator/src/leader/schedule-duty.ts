@@ -12,7 +12,7 @@ const AGAIN_MS = 1_000;
 export interface ScheduleDutyPorts {
   readonly state: StateReader;
   /** The vector that routes a text, or undefined if the team has no example texts. */
-  readonly embed: (input: string) => Uint8Array | undefined;
+  readonly embed: (order: ScheduleRecord["order"]) => Uint8Array | undefined;
   readonly send: (command: StartSlot) => void;
   readonly warn: (message: string, details: object) => void;
 }
@@ -60,8 +60,7 @@ export class ScheduleDuty {
     const found = dueSlots(cron, zone, from, at);
     if (found.passed !== undefined)
       this.ports.warn("a schedule missed some of its times, because the cluster had no leader", { schedule: id, ...found.passed });
-    const hasSkills = Object.values(order.requires ?? {}).some((weight) => weight > 0);
-    const embedding = order.to !== undefined || hasSkills ? undefined : this.ports.embed(order.input);
+    const embedding = order.to === undefined ? this.ports.embed(order) : undefined;
     const task = taskOf(id, found.slot);
     this.ports.send({
       type: "StartSlot",

@@ -1,8 +1,8 @@
 /** Compares the text index with comparing all agents, while agents join, learn and leave. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { bestAffinity } from "../../src/rules/routing/prototypes.ts";
-import { TextIndex } from "../../src/rules/routing/text-index.ts";
+import { bestAffinity } from "../../src/rules/released/prototypes.ts";
+import { TextIndex } from "../../src/rules/released/text-index.ts";
 
 /** Mostly zeros, like the embedding of a sentence. −128 never occurs, because it can't be negated. */
 const value = fc.oneof(

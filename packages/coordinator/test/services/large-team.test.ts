@@ -1,12 +1,12 @@
 /** Routing with more agents than one decision examines. */
-import { embedText, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
+
 import { describe, expect, it } from "vitest";
+import { VECTORS } from "../../src/leader/router/meaning-match.ts";
 import { finished, manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator } from "./single-coordinator.ts";
 
 const AGENTS = 2_000;
 const ordinary = { ...manifest().agents[0]!, capabilities: { a: 0.5 } };
-const embed = (text: string): Uint8Array => quantiseRouting(embedText(text, ROUTING_DIM));
 
 async function led(team: ReturnType<typeof manifest>): Promise<SingleCoordinator> {
   const one = new SingleCoordinator();
@@ -65,11 +65,9 @@ describe("a team of thousands", () => {
 
   it("routes a text to the agent with similar examples, and its hand-off to another one", async () => {
     const agents = Array.from({ length: AGENTS }, (_, n) => ({ ...ordinary, name: `a${n}` }));
-    const prototypes = Object.fromEntries(
-      agents.slice(-300).map(({ name }, n) => [name, [embed(`question number ${n * 7919} about ${n}`)]]),
-    );
-    const one = await led(manifest({ agents, prototypes }));
-    const { requires: _, ...open } = openTask("t", { embedding: embed(`question number ${299 * 7919} about 299`) });
+    const last = agents.slice(-300).map((agent, n) => ({ ...agent, examples: [`question number ${n * 7919} about ${n}`] }));
+    const one = await led(manifest({ agents: [...agents.slice(0, -300), ...last] }));
+    const { requires: _, ...open } = openTask("t", { embedding: VECTORS.stored(`question number ${299 * 7919} about 299`) });
     await propose(one, open);
     expect(holder(one, "t")).toBe(`a${AGENTS - 1}`);
     await propose(one, finished(one.state, "t", { next: { kind: "handoff" } }));

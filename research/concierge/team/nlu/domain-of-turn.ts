@@ -1,6 +1,6 @@
 /**
  * Finds out which domains a user's turn is about, by its words: each domain's nouns and names, words that only one domain uses ("stars", "ticket"),
- * the domain served before, and what was asked. The router chooses an agent by prototypes; this lets the agent notice that a turn belongs to
+ * the domain served before, and what was asked. The router chooses an agent by examples; this lets the agent notice that a turn belongs to
  * another one and hand it off. Pure.
  *
  * N1: a place that only locates something else ("near the hotel", "same day as the train") does not count for its domain.

@@ -5,9 +5,8 @@
 import { createOpenAI } from "@ai-sdk/openai";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { LanguageModelV2, LanguageModelV3, LanguageModelV4, LanguageModelV4StreamPart } from "@ai-sdk/provider";
-import { TriadError } from "@triad/protocol";
 import {
-  embed,
+  embedMany,
   type FinishReason,
   generateText,
   type LanguageModelMiddleware,
@@ -15,7 +14,7 @@ import {
   streamText,
   wrapLanguageModel,
 } from "ai";
-import type { CutShort, Model, ModelAnswer, ModelRequest, ToolCall } from "../../services/model.ts";
+import { type CutShort, embeddingModel, type Model, type ModelAnswer, type ModelRequest, type ToolCall } from "../../services/model.ts";
 import type { AnyEmbeddingModel } from "../../turn.ts";
 import { endpointFetch } from "./endpoint-fetch.ts";
 import { filesBesideResults } from "./files-beside-results.ts";
@@ -51,19 +50,20 @@ export function openAiCompatibleModel(url: string, name: string, apiKey: string 
 /** A model object that the author made. */
 export function objectModel(label: string, model: AnyLanguageModel | Exclude<AnyEmbeddingModel, string>): Model {
   const endpoint = { label, apiKey: undefined, keyVariable: undefined };
-  if (!("doEmbed" in model)) return sdkModel(endpoint, model);
-  const answersNothing = async (): Promise<never> => {
-    throw new TriadError("TRIAD_MODEL_FAILED", `${label} is an embedding model, which gives no answers`, { retryable: false });
-  };
-  return { label, generate: answersNothing, stream: answersNothing, embed: embedderOf(endpoint, model) };
+  return "doEmbed" in model ? embeddingModel(label, embedderOf(endpoint, model)) : sdkModel(endpoint, model);
 }
 
 function embedderOf(endpoint: Endpoint, model: Exclude<AnyEmbeddingModel, string>): NonNullable<Model["embed"]> {
-  return async (value, idempotencyKey, abortSignal) => {
+  return async (values, idempotencyKey, abortSignal) => {
     try {
-      const options = { model, value, abortSignal, maxRetries: 0, headers: { "idempotency-key": idempotencyKey } };
-      const { embedding, usage } = await withoutTimeouts(() => embed(options));
-      return { vector: Float32Array.from(embedding), tokensIn: usage.tokens || 0, tokensOut: 0 }; // NaN if the endpoint does not count
+      // The SDK may split several texts into several requests, which must not share a key.
+      const headers = values.length === 1 ? { "idempotency-key": idempotencyKey } : {};
+      const options = { model, values: [...values], abortSignal, maxRetries: 0, headers };
+      const { embeddings, usage } = await withoutTimeouts(() => embedMany(options));
+      const isVector = (vector: readonly number[]): boolean =>
+        vector.length > 0 && vector.length === embeddings[0]?.length && vector.every(Number.isFinite);
+      if (embeddings.length !== values.length || !embeddings.every(isVector)) throw new Error("the answer lacks a vector for some text");
+      return { vectors: embeddings.map((vector) => Float32Array.from(vector)), tokensIn: usage.tokens || 0, tokensOut: 0 }; // NaN if the endpoint does not count
     } catch (error) {
       throw asModelError(endpoint, error, abortSignal);
     }

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { TriadError } from "@triad/protocol";
 import type { Model } from "../../services/model.ts";
 import { declaredModel, MODEL_KINDS, type ModelSurroundings } from "./declared-model.ts";
+import { onnxModel } from "./onnx-model.ts";
 import { replayModel } from "./replay-model.ts";
 
 /** @throws TriadError TRIAD_MODEL_UNKNOWN, TRIAD_MODEL_NOT_INSTALLED, TRIAD_MODEL_FAILED */
@@ -29,8 +30,9 @@ async function local(name: string, { teamUrl, env }: ModelSurroundings): Promise
   if (asked !== undefined && !/^[1-9]\d{0,2}$/.test(asked)) {
     throw new TriadError("TRIAD_CONFIG_INVALID", `TRIAD_MODEL_THREADS must be a number from 1 to 999, not "${asked}"`);
   }
-  const { localModel } = await import("./local-model.ts");
   const file = resolve(dirname(teamFile), name);
+  if (file.endsWith(".onnx")) return onnxModel(file, teamFile, Number(asked ?? 1));
+  const { localModel } = await import("./local-model.ts");
   return localModel({ file, teamFile, ...(asked === undefined ? {} : { threads: Number(asked) }) });
 }
 

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findLlamaPackage, installAdvice } from "./llama-package.ts";
+import { onnxLacks } from "./onnx-model.ts";
 
 export interface ModelSurroundings {
   /** Relative paths start at the team file. */
@@ -41,6 +42,7 @@ export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): s
   if (model.kind !== "local") return undefined;
   const teamFile = fileURLToPath(teamUrl);
   const file = resolve(dirname(teamFile), model.name);
+  if (file.endsWith(".onnx")) return onnxLacks(file, teamFile);
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
   return findLlamaPackage(teamFile, file) === undefined ? `needs a package: ${installAdvice(teamFile)}` : undefined;
 }

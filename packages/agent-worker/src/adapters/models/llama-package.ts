@@ -102,17 +102,26 @@ export async function loadLlamaPackage(teamFile: string, modelFile: string): Pro
 }
 
 export function findLlamaPackage(teamFile: string, modelFile: string): string | undefined {
-  const models = join(dirname(teamFile), MODELS_FOLDER, "package.json");
+  return findPackage(NAME, teamFile, modelFile);
+}
+
+export function modelsFolder(teamFile: string): string {
+  return join(dirname(teamFile), MODELS_FOLDER);
+}
+
+/** The main file of an optional package. */
+export function findPackage(name: string, teamFile: string, modelFile: string): string | undefined {
+  const models = join(modelsFolder(teamFile), "package.json");
   for (const from of [teamFile, join(process.cwd(), "package.json"), modelFile, models]) {
-    const path = resolvedFrom(from);
+    const path = resolvedFrom(from, name);
     if (path !== undefined) return path;
   }
   return undefined;
 }
 
-function resolvedFrom(file: string): string | undefined {
+function resolvedFrom(file: string, name: string): string | undefined {
   try {
-    return createRequire(file).resolve(NAME);
+    return createRequire(file).resolve(name);
   } catch {
     // Not here. The next place is tried.
     return undefined;
@@ -126,7 +135,7 @@ function resolvedFrom(file: string): string | undefined {
 export function installAdvice(teamFile: string): string {
   const platform =
     process.platform === "darwin" ? `mac-${process.arch === "arm64" ? "arm64-metal" : process.arch}` : `linux-${process.arch}`;
-  const folder = join(dirname(teamFile), MODELS_FOLDER);
+  const folder = modelsFolder(teamFile);
   return `npm install --prefix "${folder}" ${NAME}@${VERSION} @${NAME}/${platform}@${VERSION} --omit=optional`;
 }
 

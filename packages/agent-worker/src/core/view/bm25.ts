@@ -10,7 +10,7 @@ export function wordsOf(text: string): readonly string[] {
 }
 
 /** A score of at least 0 for each text, in order. 0 if no word of the query occurs. */
-export function bm25Scores(query: string, texts: readonly string[]): readonly number[] {
+export function bm25Scores(query: string, texts: readonly string[], weights?: ReadonlyMap<string, number>): readonly number[] {
   const wanted = [...new Set(wordsOf(query))];
   if (wanted.length === 0 || texts.length === 0) return texts.map(() => 0);
   const counts = texts.map((text) => {
@@ -27,7 +27,7 @@ export function bm25Scores(query: string, texts: readonly string[]): readonly nu
   for (const word of wanted) {
     const holders = counts.reduce((sum, { count }) => sum + (count.has(word) ? 1 : 0), 0);
     if (holders === 0) continue;
-    const rarity = Math.log(1 + (texts.length - holders + 0.5) / (holders + 0.5));
+    const rarity = (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - holders + 0.5) / (holders + 0.5));
     counts.forEach(({ count, length }, index) => {
       const frequency = count.get(word) ?? 0;
       if (frequency === 0) return;

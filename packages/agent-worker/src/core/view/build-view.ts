@@ -7,7 +7,7 @@
  */
 import type { ViewReport } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
-import { type ViewFact, viewFacts } from "./fact-view.ts";
+import { type MeaningOf, type ViewFact, viewFacts } from "./fact-view.ts";
 import { chooseNewest, type HandedOn, textWithin, viewNewest } from "./newest-view.ts";
 import { lineOf, type TextView, type ViewEvent, viewText } from "./text-view.ts";
 
@@ -22,6 +22,8 @@ export interface ViewInput {
   readonly eventsElsewhere: number;
   /** The user's input. */
   readonly query: string;
+  /** Without it, facts are found by their words alone. */
+  readonly meaningOf?: MeaningOf;
   readonly factTokens: number;
   readonly textTokens: number;
   /** True: choose the newest text first. Otherwise choose by the facts that it covers and by the query, which suits budgets of a few hundred tokens. */
@@ -42,7 +44,7 @@ export interface View {
 }
 
 export function buildView(input: ViewInput): View {
-  const facts = viewFacts(input.facts, input.query, input.factTokens);
+  const facts = viewFacts(input.facts, input.query, input.factTokens, input.meaningOf);
   const events = input.events.slice(-VIEW_EVENTS_MAX);
   const values = Object.fromEntries(input.facts.map((fact) => [fact.name, fact.value]));
   const elsewhere = input.events.length - events.length + input.eventsElsewhere;

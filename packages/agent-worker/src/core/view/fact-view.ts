@@ -4,9 +4,11 @@
  *
  * Facts that match the input get at most half of the budget, because a conversation builds on its newest facts.
  */
-import type { Json } from "@triad/protocol";
+import { type Json, wordsOfName } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
-import { bm25Scores } from "./bm25.ts";
+import { type Meaning, relevanceOf } from "./relevance.ts";
+
+export type MeaningOf = (query: string, newestFirst: readonly string[]) => Meaning;
 
 export interface ViewFact {
   readonly name: string;
@@ -29,7 +31,7 @@ const NOTE_TOKENS = 64;
 const ASKED_SHARE = 0.5;
 
 /** @param query the user's input @param tokensMax budget of the whole text, note included */
-export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: number): FactView {
+export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: number, meaningOf?: MeaningOf): FactView {
   const names = facts.map((fact) => fact.name);
   const whole = objectText(facts);
   const wholeTokens = countTokens(whole);
@@ -50,7 +52,7 @@ export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: 
     }
   };
   const byAge = newestFirst.map(({ fact }) => fact);
-  keep(askedFor(byAge, query), room * ASKED_SHARE);
+  keep(askedFor(byAge, query, meaningOf), room * ASKED_SHARE);
   keep(byAge, room);
   const shown = facts.filter((fact) => kept.has(fact));
   const leftOut = newestFirst.filter(({ fact }) => !kept.has(fact)).map(({ fact }) => fact.name);
@@ -59,21 +61,16 @@ export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: 
   return { text, tokens: countTokens(text), shown: shown.map((fact) => fact.name), leftOut };
 }
 
-/** Facts that share a word with the query in their name or value. Best first, then newest first. */
-function askedFor(newestFirst: readonly ViewFact[], query: string): readonly ViewFact[] {
-  const scores = bm25Scores(
-    query,
-    newestFirst.map(({ name, value }) => `${wordsOfName(name)} ${typeof value === "string" ? value : JSON.stringify(value)}`),
-  );
+/** Facts whose name or value has to do with the query. Best first, then newest first. */
+function askedFor(newestFirst: readonly ViewFact[], query: string, meaningOf: MeaningOf | undefined): readonly ViewFact[] {
+  const texts = newestFirst.map(({ name, value }) => `${wordsOfName(name)} ${typeof value === "string" ? value : JSON.stringify(value)}`);
+  const scores = relevanceOf(query, texts, meaningOf?.(query, texts));
   return newestFirst
     .map((fact, age) => ({ fact, age, score: scores[age] ?? 0 }))
     .filter(({ score }) => score > 0)
     .sort((a, b) => b.score - a.score || a.age - b.age)
     .map(({ fact }) => fact);
 }
-
-/** Splits names into words: `hotel-bookDay` is about a hotel, a book and a day. */
-const wordsOfName = (name: string): string => name.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2").replace(/[^\p{L}\p{N}]+/gu, " ");
 
 function objectText(facts: readonly ViewFact[]): string {
   return `{${facts.map((fact) => `${JSON.stringify(fact.name)}:${JSON.stringify(fact.value)}`).join(",")}}`;

@@ -3,8 +3,13 @@ import { TriadError } from "@triad/protocol";
 import { wholeCharacters } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { AnyEmbeddingModel } from "../../turn.ts";
-import { type Embedded, labelOf, type Model } from "../model.ts";
+import { type Embed, labelOf, type Model } from "../model.ts";
 import { askCounted, checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+
+export function embedOf({ label, embed: ask }: Model): Embed {
+  if (ask !== undefined) return ask;
+  throw new TriadError("TRIAD_MODEL_FAILED", `${label} has no vectors; name an embedding model`, { retryable: false });
+}
 
 export async function embed(
   given: string,
@@ -24,11 +29,10 @@ export async function embed(
   const embedded = (await ports.effects.run(call, async (key) => {
     checkBudget(ports);
     const model = await load(embedding.model);
-    const { embed: ask } = model;
-    if (ask === undefined)
-      throw new TriadError("TRIAD_MODEL_FAILED", `${label} has no vectors; name an embedding model`, { retryable: false });
-    return askCounted(model.label, () => ask(text, key, ports.signal()), ports, label);
-  })) as Embedded & Spent;
+    const ask = embedOf(model);
+    const { vectors, ...spent } = await askCounted(model.label, () => ask([text], key, ports.signal()), ports, label);
+    return { vector: vectors[0], ...spent };
+  })) as { readonly vector: Float32Array } & Spent;
   ports.spend(embedded);
   return embedded.vector;
 }

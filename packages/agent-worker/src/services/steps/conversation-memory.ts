@@ -6,7 +6,7 @@
  * - Memory is bounded. The least recently used conversations are dropped first. Of one conversation, the newest RECALL_BYTES_MAX are kept.
  */
 import { type Dispatch, limits, type StoredBody, type TranscriptEvent, TriadError, utf8Length } from "@triad/protocol";
-import { bm25Scores, type Sha256Hex, verifyEvents } from "../../core/index.ts";
+import { type Meaning, relevanceOf, type Sha256Hex, verifyEvents } from "../../core/index.ts";
 import type { Recalled } from "../../turn.ts";
 import type { TranscriptReader } from "../ports.ts";
 
@@ -67,11 +67,19 @@ export class ConversationMemory {
   }
 
   /** The k events that match the query best, best first. */
-  async recall(dispatch: Dispatch, query: string, k: number = RECALL_DEFAULT): Promise<readonly Recalled[]> {
-    const events = (await this.load(dispatch)).filter((event) => event.type !== "ended");
-    const scores = bm25Scores(
+  async recall(
+    dispatch: Dispatch,
+    query: string,
+    k: number = RECALL_DEFAULT,
+    meaningOf?: (newestFirst: readonly string[]) => Promise<Meaning>,
+  ): Promise<readonly Recalled[]> {
+    const events = (await this.load(dispatch)).filter((event) => event.type !== "ended").reverse();
+    const texts = events.map((event) => `${event.text} ${factText(event)}`.trim());
+    const meaning = await meaningOf?.(texts.map((text) => text || "-"));
+    const scores = relevanceOf(
       query,
-      events.map((event) => `${event.by} ${event.text} ${factText(event)}`),
+      events.map(({ by }, i) => `${by} ${texts[i]}`),
+      meaning,
     );
     const found = events
       .map((event, index) => ({ event, score: scores[index] ?? 0 }))

@@ -14,12 +14,14 @@ import { UnrecordedTools } from "../calls/unrecorded-tools.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { labelOf, type Model, type ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
+import { byVectorsOf } from "../models/by-vectors.ts";
 import { earlyEnd } from "../models/early-end.ts";
 import { embed } from "../models/embed.ts";
 import { generate } from "../models/generate.ts";
 import { messagesAsJson } from "../models/given-messages.ts";
 import { ModelClock } from "../models/model-clock.ts";
 import { recordedModel } from "../models/recorded-model.ts";
+import type { ByVectors } from "../models/team-vectors.ts";
 import { needsLevel1 } from "../older-levels.ts";
 import type { McpLink, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import { contextTokensOf } from "./turn-view.ts";
@@ -83,6 +85,16 @@ export class TurnModels {
   embed(text: string): Promise<Float32Array> {
     const { definition, model } = this.ports;
     return embed(text, definition.embedding, (of) => model(definition, of), this.modelPorts);
+  }
+
+  byVectors(embedding: NonNullable<AgentDefinition["embedding"]>): ByVectors {
+    const { definition, model, log } = this.ports;
+    return byVectorsOf(
+      embedding,
+      () => model(definition, embedding.model),
+      this.modelPorts,
+      (message) => log().warn(message),
+    );
   }
 
   /** @throws the error of a tool that must end the step, even if the AI SDK caught it */

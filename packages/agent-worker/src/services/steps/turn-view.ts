@@ -24,8 +24,10 @@ import {
 } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { PromptOptions } from "../../turn.ts";
+import { findsByWords } from "../older-levels.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 import { isJoined } from "./joined-answers.ts";
+import { builtInMeaning } from "./text-meaning.ts";
 
 type Values = Readonly<Record<string, Json | undefined>>;
 
@@ -115,6 +117,7 @@ export class TurnView {
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
       isSteady: this.isSteady,
+      ...(findsByWords(dispatch.level) ? {} : { meaningOf: builtInMeaning }),
       ...budget,
     };
     if (this.isFirstRelease) return buildView(input);

@@ -53,16 +53,19 @@ import { EffectJournal } from "../effects/effect-journal.ts";
 import { Level0Journal } from "../effects/level-0-journal.ts";
 import { drawnSoFar } from "../effects/randomness.ts";
 import type { StepBegin } from "../effects/transient-values.ts";
-import { needsLevel1 } from "../older-levels.ts";
+import { findsByWords, needsLevel1 } from "../older-levels.ts";
 import { finishResult, handoffResult } from "../results/step-result.ts";
+import type { RoutingTurn } from "../routing/routing-step.ts";
+import { inOrder } from "./event-order.ts";
 import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
 import { misspeltOptions } from "./misspelt-options.ts";
+import { teamMeaning } from "./text-meaning.ts";
 import { TurnModels } from "./turn-models.ts";
 import type { TurnSurroundings } from "./turn-surroundings.ts";
 import { TurnView } from "./turn-view.ts";
 
-export class StepTurn implements Turn {
+export class StepTurn implements Turn, RoutingTurn {
   readonly task: string;
   readonly step: number;
   readonly agent: string;
@@ -256,7 +259,18 @@ export class StepTurn implements Turn {
   }
 
   async recall(query: string, k?: number): Promise<readonly Recalled[]> {
-    return this.surroundings.memory.recall(this.dispatch, query, k);
+    const { dispatch, surroundings } = this;
+    if (findsByWords(dispatch.level) || query.trim() === "") return surroundings.memory.recall(dispatch, query, k);
+    return surroundings.memory.recall(dispatch, query, k, (texts) => teamMeaning(query, texts, this.byVectors));
+  }
+
+  get choice(): RoutingTurn["choice"] {
+    return this.dispatch.choice;
+  }
+
+  get byVectors(): RoutingTurn["byVectors"] {
+    const { embedding } = this.definition;
+    return embedding?.compares === true ? this.models.byVectors(embedding) : async () => undefined;
   }
 
   async answers(): Promise<readonly Answer[]> {
@@ -267,7 +281,9 @@ export class StepTurn implements Turn {
     return this.surroundings.memory.textOf(event);
   }
 
-  async generate(options: GenerateOptions = {}): Promise<never> {
+  async generate(given: GenerateOptions = {}): Promise<never> {
+    const { tools } = this.definition;
+    const options = tools === undefined ? given : { tools, ...given };
     this.randomness.turnOff("generate");
     // The type follows from the schema, which has been checked.
     return (await this.models.generate(this.forJudge(options), () => this.prompt(options.values, options))) as never;
@@ -384,9 +400,4 @@ export class StepTurn implements Turn {
   uuid(): string {
     return this.randomness.uuid();
   }
-}
-
-/** Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then serialize the same in every start. */
-function inOrder({ seq, prev, id, type, at, task, step, by, text, body, facts }: TranscriptEvent): TranscriptEvent {
-  return { seq, type, at, task, step, by, text, facts, ...(body === undefined ? {} : { body }), id, prev };
 }

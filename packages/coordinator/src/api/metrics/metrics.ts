@@ -6,7 +6,7 @@
  * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum over coordinators would be too high.
  * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those listed here. All others become `other`.
  */
-import { END_STATUSES, type EndStatus, limits, ROUTE_REASONS } from "@triad/protocol";
+import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits } from "@triad/protocol";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { BoundedLabel } from "./bounded-label.ts";
 import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
@@ -124,11 +124,11 @@ export class Metrics {
       buckets: [...STEP_BUCKETS_SECONDS],
       registers: [this.registry],
     });
-    this.routeDecisions = new AgentCounter(decisions, this.#agents, "reason", new BoundedLabel(ROUTE_REASONS));
+    this.routeDecisions = new AgentCounter(decisions, this.#agents, "reason", new BoundedLabel(ALL_ROUTE_REASONS));
     this.steps = new AgentCounter(steps, this.#agents, "outcome", new BoundedLabel(STEP_OUTCOMES));
     this.stepSeconds = new AgentHistogram(stepSeconds, this.#agents);
     this.#agentSeries = [
-      { remove: (agent) => ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })) },
+      { remove: (agent) => ALL_ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })) },
       { remove: (agent) => STEP_OUTCOMES.forEach((outcome) => void steps.remove({ agent, outcome })) },
       { remove: (agent) => stepSeconds.remove({ agent }) },
     ];

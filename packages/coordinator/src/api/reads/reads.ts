@@ -11,7 +11,6 @@ import {
   type HistoryEntry,
   type OpenStepView,
   type QuestionList,
-  type Requirements,
   type ScheduleView,
   type StepDetailView,
   type StoredBody,
@@ -27,7 +26,6 @@ import { iso } from "../../iso-time.ts";
 import type { ClusterKnowledge } from "../../leader/cluster-status/cluster-knowledge.ts";
 import type { LevelKeeper } from "../../leader/cluster-status/level-keeper.ts";
 import type { Replica } from "../../leader/replica.ts";
-import { InputEmbedder } from "../../leader/router/input-embedder.ts";
 import { acknowledgedIndex } from "../../log/driver/acknowledged-index.ts";
 import type { RaftDriver } from "../../log/driver/raft-driver.ts";
 import type { Clock, HistoryReader, Messenger, Sha256 } from "../../ports.ts";
@@ -77,7 +75,6 @@ export class Reads {
   private readonly inbox: Inbox;
   private readonly waiters: TaskWaiters;
   private readonly early: EarlyEvents;
-  private readonly embedder: InputEmbedder;
 
   constructor(parts: ReadParts) {
     const { state, replica, clock, messenger } = parts;
@@ -86,7 +83,6 @@ export class Reads {
     this.inbox = new Inbox(state, replica.index);
     this.waiters = new TaskWaiters(clock, (listener) => replica.onApplied(listener));
     this.early = new EarlyEvents(clock, messenger);
-    this.embedder = new InputEmbedder(state);
   }
 
   async current(): Promise<ReadApi> {
@@ -208,15 +204,11 @@ export class Reads {
     const unknown = unknownSkills(requires, team.skills);
     if (unknown !== undefined) throw new TriadError("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
     const { lastTurn = null, lastAgent = null } = (id === undefined ? undefined : state.conversation(id)) ?? {};
-    const text = { embedding: this.embedding(input, requires) ?? null, lastTurn, incumbent: lastAgent };
+    const embedding = replica.index.texts.embedding(state, { input, requires: requires ?? {} }) ?? null;
+    const text = { input, embedding, lastTurn, incumbent: lastAgent };
     const routed = replica.router.explain(state, requires, text);
     if (routed === undefined) throw new TriadError("TRIAD_NO_CANDIDATE", "no agent of the team can take this task");
     return explainView(routed.agent, routed.decision, requires);
-  }
-
-  /** The vector by which a text is routed. Only computed if the text decides the routing, because it takes a kilobyte in the log. */
-  embedding(input: string, requires: Requirements | undefined): Uint8Array | undefined {
-    return requires !== undefined && Object.keys(requires).length > 0 ? undefined : this.embedder.embed(input);
   }
 
   /** @param space only what is in it. Empty: all */

@@ -8,6 +8,7 @@ import {
   type CommandResult,
   encodeCanonical,
   errorFromBody,
+  type FeedbackRequest,
   idIn,
   mintId,
   nameIn,
@@ -88,7 +89,7 @@ export class Commands {
     const requestDigest = sha256(encodeCanonical({ ...rest, conversation: wanted ?? null } as never));
     // A coordinator that has not applied the team yet could not compute the vector that routes the text.
     if (state.team() === undefined) await reads.current();
-    const order = orderOf(rest, reads.embedding(request.input, request.requires));
+    const order = orderOf(rest, replica.index.texts.embedding(state, request));
     checkLevel(replica.level, order);
     // Each space has its own keys. Nobody can guess a hash that contains a random key.
     const key =
@@ -112,17 +113,18 @@ export class Commands {
   }
 
   /**
-   * `request` identifies this call, so that a repeated call counts only once. Returns false for a repeated call. Without `quality`, only checks that
+   * `request` identifies this call, so that a repeated call counts only once. Returns false for a repeated call. Without `quality` and `agent`, only checks that
    * the task exists.
    */
-  async feedback(
-    id: string,
-    { quality, ...step }: { readonly quality?: number; readonly step?: number },
-    request: string,
-  ): Promise<boolean> {
-    if (quality !== undefined) return (await this.write({ type: "Feedback", task: id, quality, ...step, request })).outcome !== "duplicate";
-    (await this.parts.reads.current()).found(id);
-    return true;
+  async feedback(id: string, given: FeedbackRequest, request: string): Promise<boolean> {
+    const { reads, replica, state } = this.parts;
+    const isEmpty = given.quality === undefined && given.agent === undefined;
+    if (given.agent !== undefined) needsLevel(2, replica.level, "`agent` can be used");
+    if (isEmpty || state.task(id) === undefined) (await reads.current()).found(id);
+    let isNew = true;
+    for (const command of replica.index.texts.feedback(state, id, given, request))
+      isNew = (await this.write(command)).outcome !== "duplicate";
+    return isNew;
   }
 
   /** Takes a person's answer for an effect that the task waits for. `request` identifies this call, so that repeating it succeeds. */

@@ -35,8 +35,8 @@ export function agentView(agent: AgentRecord, workers: readonly string[], actors
 }
 
 export function explainView(agent: string, decision: RoutingDecision, requires: Requirements | undefined): ExplainView {
-  const { score, runnerUp, reason, candidates } = decision;
-  return { agent, score, runnerUp, reason, requires: requires ?? null, candidates };
+  const { score, runnerUp, reason, candidates, confidence } = decision;
+  return { agent, score, runnerUp, reason, requires: requires ?? null, candidates, ...(confidence === undefined ? {} : { confidence }) };
 }
 
 /** Means of the summed values, or null if there was nothing to measure. */

@@ -1,5 +1,5 @@
 /** What every door does with tasks for one caller. The caller's rights and space are checked here, so that no door has its own rules. */
-import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, TriadError } from "@triad/protocol";
+import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, ROUTING_AGENT, TriadError } from "@triad/protocol";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
 import { quoted } from "../../api/http/problems.ts";
@@ -55,7 +55,8 @@ export class Desk {
   agents(): readonly ShownAgent[] {
     const { state } = this.ports;
     if (!allows(this.caller, "read")) return [];
-    return (state.team()?.agents ?? []).slice(0, AGENTS_SHOWN).map((name) => {
+    const names = (state.team()?.agents ?? []).filter((name) => name !== ROUTING_AGENT);
+    return names.slice(0, AGENTS_SHOWN).map((name) => {
       const { capabilities = {}, examples = [] } = (this.caller.space === "" ? state.agent(name)?.manifest : undefined) ?? {};
       return { name, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
     });

@@ -1,7 +1,7 @@
 /** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
 
 import type { Part } from "@triad/protocol";
-import { isId, TriadError } from "@triad/protocol";
+import { isId, ROUTING_AGENT, TriadError } from "@triad/protocol";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { Door, DoorCall } from "../../api/http/routes/door-routes.ts";
 import { type ChatRequest, Chats, type ChatTask, type Said } from "../chats/chats.ts";
@@ -42,7 +42,7 @@ class OpenAiDoor {
 
   async models(): Promise<object> {
     const { agents } = (await this.ports.reads.current()).agents({ limit: MODELS_MAX });
-    const ids = ["triad", ...agents.map(({ id }) => `triad/${id}`)];
+    const ids = ["triad", ...agents.filter(({ id }) => id !== ROUTING_AGENT).map(({ id }) => `triad/${id}`)];
     return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
   }
 

@@ -1,12 +1,13 @@
 /**
- * Indexes the work in progress for the leader: open tasks, the holder of each fence, the number of an agent's steps in each worker, and the agents
- * with example texts. It is derived from Φ record by record, so it is correct on every coordinator at any time and a new leader can use it at once.
+ * Indexes the work in progress for the leader: open tasks, the holder of each fence, the number of an agent's steps in each worker, and the texts
+ * of the agents. It is derived from Φ record by record, so it is correct on every coordinator at any time and a new leader can use it at once.
  */
-import { TextIndex } from "../../rules/routing/text-index.ts";
+
 import { keys } from "../../rules/state/keys.ts";
-import type { AgentRecord, Member, TaskRecord } from "../../rules/state/records.ts";
+import type { Member, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { Writes } from "../../rules/state/transaction.ts";
+import { TeamTexts } from "../router/team-texts.ts";
 
 export interface Held {
   readonly task: string;
@@ -17,7 +18,6 @@ export interface Held {
 }
 
 const TASK_PREFIX = keys.task("");
-const AGENT_PREFIX = keys.agents;
 const pairOf = (agent: string, worker: string): string => `${agent}\n${worker}`;
 
 export class LiveIndex {
@@ -26,7 +26,7 @@ export class LiveIndex {
   private readonly byAgent = new Map<string, number>();
   private readonly byPair = new Map<string, number>();
   private readonly waitingTasks = new Set<string>();
-  private readonly texts = new TextIndex();
+  readonly texts: TeamTexts = new TeamTexts();
 
   /** Builds the index from all open tasks of a state. */
   static of(state: StateReader): LiveIndex {
@@ -42,19 +42,13 @@ export class LiveIndex {
       const task = state.task(key.slice(keys.opens.length));
       if (task !== undefined) this.replace(task.id, task);
     }
-    const team = state.team();
-    for (const name of team?.agents ?? []) this.noteAgent(name, state.agent(name));
   }
 
   note(writes: Writes): void {
     writes.forEach((record, key) => {
       if (key.startsWith(TASK_PREFIX)) this.replace(key.slice(TASK_PREFIX.length), record as TaskRecord | undefined);
-      else if (key.startsWith(AGENT_PREFIX)) this.noteAgent(key.slice(AGENT_PREFIX.length), record as AgentRecord | undefined);
+      else this.texts.note(key);
     });
-  }
-
-  private noteAgent(name: string, agent: AgentRecord | undefined): void {
-    this.texts.set(name, agent?.prototypes ?? []);
   }
 
   private replace(id: string, task: TaskRecord | undefined): void {
@@ -103,11 +97,6 @@ export class LiveIndex {
 
   heldBy(worker: string): ReadonlyMap<number, Held> {
     return this.byWorker.get(worker) ?? NOTHING_HELD;
-  }
-
-  /** The team's agents that have example texts for routing. */
-  agentsWithExamples(): Pick<TextIndex, "size" | "has" | "names" | "nearest"> {
-    return this.texts;
   }
 
   stepsOf(agent: string): number {

@@ -5,7 +5,6 @@
  */
 
 import type { Pick, Requirements } from "@triad/protocol";
-import { bestAffinity, lastTurnAffinity } from "../../rules/routing/prototypes.ts";
 import {
   type RoutedAgent,
   type RoutingCandidate,
@@ -15,6 +14,7 @@ import {
   routeNamed,
   weightOfVote,
 } from "../../rules/routing/router.ts";
+import type { Fit, Matched, RoutedText } from "../../rules/routing/text-match.ts";
 import { neededSkills } from "../../rules/state/candidates.ts";
 import { isEnsembleStep } from "../../rules/state/ensemble.ts";
 import { answersToJoin } from "../../rules/state/joined-answer.ts";
@@ -24,7 +24,8 @@ import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 import type { Load } from "../live/load.ts";
 import type { WorkerDirectory } from "../live/worker-directory.ts";
-import { LOOKED_AT_MAX, type Look, Shortlist } from "./shortlist.ts";
+import { inDoubt } from "./doubt.ts";
+import { type Look, Shortlist } from "./shortlist.ts";
 
 export interface RouterPorts {
   readonly index: LiveIndex;
@@ -40,16 +41,12 @@ export interface Placement {
   readonly full: string | undefined;
 }
 
-interface Text {
-  readonly embedding: Uint8Array | null;
-  readonly lastTurn: Uint8Array | null;
-  readonly incumbent: string | null;
-}
-
 /** The candidates for a decision, and the longer list they were taken from, if there is one. */
 interface Looked {
   readonly candidates: readonly RoutingCandidate[];
   readonly from?: { readonly able: readonly string[]; readonly look: Look };
+  /** Set if the text decides. */
+  readonly matched?: Matched;
 }
 
 export class Router {
@@ -64,9 +61,9 @@ export class Router {
   private candidates(
     tx: StateReader,
     names: Iterable<string>,
-    text: Text,
     extra: readonly Pick[],
     task: string,
+    fits?: ReadonlyMap<string, Fit>,
   ): readonly RoutingCandidate[] {
     const { load, directory } = this.ports;
     const workers = directory.open(tx);
@@ -76,46 +73,44 @@ export class Router {
       if (agent === undefined) continue;
       const capacity = workers * agent.manifest.concurrency;
       const steps = load.stepsOf(name, extra);
+      const fit = fits?.get(name);
       found.push({
         agent: name,
         skills: agent.skills,
         inFlight: steps + load.waitingAhead(task, name, steps < capacity),
         capacity,
-        affinity: text.embedding === null ? 0 : bestAffinity(text.embedding, agent.prototypes),
-        lastTurnAffinity: text.embedding === null ? 0 : lastTurnAffinity(text.lastTurn ?? undefined, agent.prototypes),
-        hasExamples: agent.prototypes.length > 0,
+        affinity: fit?.affinity ?? 0,
+        lastTurnAffinity: fit?.lastTurnAffinity ?? 0,
+        hasExamples: fit !== undefined,
       });
     }
     return found;
   }
 
   /**
-   * Selects the candidates for a step. If there is a text and no required skills, these are the agents with example texts, because only a comparison
-   * tells them apart. Otherwise they are the agents with the skills, or a shortlist if there are many.
+   * Selects the candidates for a step. If there is a text and no required skills, these are the agents that are nearest to it.
+   * Otherwise they are the agents with the skills, or a shortlist if there are many.
    */
   private lookFor(
     tx: StateReader,
     requires: Requirements | null,
-    text: Text,
+    text: RoutedText,
     excluded: readonly string[],
     extra: readonly Pick[],
     task: string,
+    members: number = 1,
   ): Looked {
     const { load, directory, index } = this.ports;
     const skills = neededSkills(requires ?? {});
     const byText = skills.length === 0 && text.embedding !== null;
-    const withExamples = index.agentsWithExamples();
-    if (byText && withExamples.size > excluded.filter((name) => withExamples.has(name)).length) {
-      return { candidates: this.candidates(tx, nearestTo(text, withExamples), text, extra, task) };
-    }
+    const matched = byText ? index.texts.of(tx).match(text, excluded, members) : undefined;
+    if (matched !== undefined) return { candidates: this.candidates(tx, matched.fits.keys(), extra, task, matched.fits), matched };
     const able = skillIndexOf(tx).ableTo(skills);
     const workers = directory.open(tx);
     const look = this.shortlist.look(able, text.incumbent, (name) => {
       return load.stepsOf(name, NO_PICKS) < workers * (tx.agent(name)?.manifest.concurrency ?? 0);
     });
-    // Affinities cost a pass over every example. Compute them only if the text decides.
-    const compared = byText ? text : { ...text, embedding: null };
-    return { candidates: this.candidates(tx, look.names, compared, extra, task), from: { able, look } };
+    return { candidates: this.candidates(tx, look.names, extra, task), from: { able, look } };
   }
 
   /** The next decision looks at this decision's best candidates again. */
@@ -129,7 +124,7 @@ export class Router {
   }
 
   /** Decides for a text or requirements without a step (dry run). Undefined if no agent can take it. */
-  explain(tx: StateReader, requires: Requirements | undefined, text: Text): RoutedAgent | undefined {
+  explain(tx: StateReader, requires: Requirements | undefined, text: RoutedText): RoutedAgent | undefined {
     const request: RoutingRequest = {
       requires,
       hasText: text.embedding !== null,
@@ -137,15 +132,30 @@ export class Router {
       // Turns exploration off, so that the explanation follows from the numbers alone.
       explore: 1,
     };
-    const routed = route(request, this.lookFor(tx, requires ?? null, text, [], NO_PICKS, "").candidates);
-    return "refused" in routed ? undefined : routed;
+    const { candidates, matched } = this.lookFor(tx, requires ?? null, text, [], NO_PICKS, "");
+    const routed = route({ ...request, incumbentBonus: matched?.incumbentBonus }, candidates);
+    return "refused" in routed ? undefined : this.unlessInDoubt(tx, routed, matched, true);
+  }
+
+  /** Adds how sure the choice for a task's first step is. If it is not sure enough, another agent takes the step. */
+  private unlessInDoubt(tx: StateReader, routed: RoutedAgent, matched: Matched | undefined, mayHandOff: boolean): RoutedAgent {
+    if (matched?.sureness === undefined) return routed;
+    const decision = { ...routed.decision, ...matched.sureness };
+    const instead = inDoubt(tx, decision, mayHandOff);
+    if (instead === undefined) return { ...routed, decision };
+    const skills = Object.keys(tx.agent(instead.agent)?.skills ?? {});
+    return {
+      agent: instead.agent,
+      decision: { ...decision, runnerUp: routed.agent, reason: instead.reason },
+      requires: Object.fromEntries(skills.map((skill) => [skill, 1 / skills.length])),
+    };
   }
 
   /** The number of distinct agents that could answer this request. An ensemble can't be larger. */
   available(tx: StateReader, requires: Requirements | undefined, embedding: Uint8Array | null): number {
     const skills = neededSkills(requires ?? {});
-    const withExamples = skills.length === 0 && embedding !== null ? this.ports.index.agentsWithExamples().size : 0;
-    return withExamples > 0 ? withExamples : skillIndexOf(tx).ableTo(skills).length;
+    const takers = skills.length === 0 && embedding !== null ? this.ports.index.texts.of(tx).takers : 0;
+    return takers > 0 ? takers : skillIndexOf(tx).ableTo(skills).length;
   }
 
   /** Picks for every member of the task's open step that waits, is due and finds a place. `extra` are the picks already made for the same entry. */
@@ -174,10 +184,12 @@ export class Router {
     return { picks, full };
   }
 
-  private textOf(tx: StateReader, task: TaskRecord): Text {
+  private textOf(tx: StateReader, task: TaskRecord): RoutedText {
     const conversation = tx.conversation(task.conversation);
+    const { input = "", embedding = null } = tx.input(task.id) ?? {};
     return {
-      embedding: tx.input(task.id)?.embedding ?? null,
+      input,
+      embedding,
       lastTurn: conversation?.lastTurn ?? null,
       incumbent: conversation?.lastAgent ?? null,
     };
@@ -192,21 +204,23 @@ export class Router {
     const answered = answersToJoin({ tx }, task).map(({ agent }) => agent);
     const handsOn = step.n > 1 && text.incumbent !== null ? [text.incumbent, ...answered] : answered;
     const incumbent = step.n > 1 ? undefined : (text.incumbent ?? undefined);
+    const looked: Looked =
+      member.agent === null
+        ? this.lookFor(tx, step.requires, text, [...taken, ...inEntry, ...handsOn], extra, task.id)
+        : { candidates: this.candidates(tx, [member.agent], extra, task.id) };
+    const { candidates, matched } = looked;
     const request: RoutingRequest = {
       requires: step.requires ?? undefined,
       hasText: text.embedding !== null,
       incumbent,
+      incumbentBonus: matched?.incumbentBonus,
       exclude: [...taken, ...inEntry],
       explore: this.ports.rng(),
     };
-    const looked: Looked =
-      member.agent === null
-        ? this.lookFor(tx, step.requires, text, [...taken, ...inEntry, ...handsOn], extra, task.id)
-        : { candidates: this.candidates(tx, [member.agent], { ...text, embedding: null }, extra, task.id) };
-    const { candidates } = looked;
-    const routed = member.agent === null ? routeAway(request, handsOn, candidates) : routeNamed(member.agent, request, candidates);
-    if ("refused" in routed) return "";
-    this.remember(looked, routed);
+    const best = member.agent === null ? routeAway(request, handsOn, candidates) : routeNamed(member.agent, request, candidates);
+    if ("refused" in best) return "";
+    this.remember(looked, best);
+    const routed = step.n === 1 && task.strategy.kind === "single" ? this.unlessInDoubt(tx, best, matched, task.maxTransitions > 0) : best;
     // A repeated start keeps the requirements and the decision of the first one.
     const kept = member.start > 0 && member.routing !== null;
     const decision = kept
@@ -223,7 +237,7 @@ export class Router {
   private ensemble(tx: StateReader, task: TaskRecord, step: OpenStep, extra: readonly Pick[]): readonly (Pick | string)[] {
     const text = this.textOf(tx, task);
     const request = { requires: step.requires ?? undefined, hasText: text.embedding !== null, incumbent: undefined };
-    const looked = this.lookFor(tx, step.requires, text, [], extra, task.id);
+    const looked = this.lookFor(tx, step.requires, text, [], extra, task.id, step.members.length);
     const outcome = routeEnsemble(request, looked.candidates, step.members.length);
     if ("refused" in outcome) return [""];
     if (outcome.picks[0] !== undefined) this.remember(looked, outcome.picks[0]);
@@ -275,11 +289,4 @@ const NO_PICKS: readonly Pick[] = [];
 function routeAway(request: RoutingRequest, handsOn: readonly string[], candidates: readonly RoutingCandidate[]): ReturnType<typeof route> {
   const away = route({ ...request, exclude: [...(request.exclude ?? []), ...handsOn] }, candidates);
   return "refused" in away && handsOn.length > 0 ? route(request, candidates) : away;
-}
-
-/** The agents whose examples are nearest to the text, if there are many, plus the incumbent, which may stay with a lower score. */
-function nearestTo({ embedding, incumbent }: Text, withExamples: ReturnType<LiveIndex["agentsWithExamples"]>): Iterable<string> {
-  if (embedding === null || withExamples.size <= LOOKED_AT_MAX) return withExamples.names();
-  const names = new Set(withExamples.nearest(embedding, LOOKED_AT_MAX));
-  return incumbent !== null && withExamples.has(incumbent) ? names.add(incumbent) : names;
 }

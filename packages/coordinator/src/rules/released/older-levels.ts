@@ -1,7 +1,7 @@
 /**
  * What clusters below the newest feature level can't do, and what they do differently. Outside this folder, the code is written for the newest level.
  */
-import { aggregationOf, type Command, eachLabel, type OpenTask, type Strategy, TriadError } from "@triad/protocol";
+import { aggregationOf, type Command, type CommandResult, eachLabel, type OpenTask, type Strategy, TriadError } from "@triad/protocol";
 
 /**
  * Refuses what the rules of an older release don't know, as long as a coordinator that runs it may lead.
@@ -35,6 +35,18 @@ export function checkLevel(level: number, order: Partial<OpenTask> & Pick<OpenTa
 
 /** Until level 1, each answer ends the start of a step. The next start asks the step's other questions again, and until then they are not open. */
 export const asksAnew = (level: number): boolean => level < 2;
+
+/** Until level 1, texts are compared by their letters (letter-match.ts), and feedback teaches no texts. */
+export const routesByLetters = (level: number): boolean => level < 2;
+
+/** Refuses a team with fields that older coordinators would drop. Its worker tries again until the level is raised. */
+export function teamTooNew(level: number, command: Command): CommandResult | undefined {
+  if (level >= 2 || !("manifest" in command)) return undefined;
+  if (!command.manifest?.agents.some(({ description, toolTexts, routing }) => (description ?? toolTexts ?? routing) !== undefined))
+    return undefined;
+  const message = "A team with `routing`, `embedding`, `description` or `tools` needs feature level 2 (see `triad level`).";
+  return { outcome: "refused", code: "TRIAD_NOT_AVAILABLE", message };
+}
 
 /** Until level 1, commands don't say who sent them. */
 export function withoutNews(level: number, command: Command): Command {

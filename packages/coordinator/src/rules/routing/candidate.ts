@@ -9,9 +9,10 @@ export interface RoutingCandidate {
   readonly inFlight: number;
   /** Places for its steps on all live workers, free and used. */
   readonly capacity: number;
-  /** Affinity of the text to its prototypes, 0 if it has none; see `bestAffinity`. */
+  /** How well the text fits it. 0 if the text does not decide. */
   readonly affinity: number;
   /** The same for the previous turn. */
   readonly lastTurnAffinity: number;
+  /** Whether it was compared with the text. */
   readonly hasExamples: boolean;
 }

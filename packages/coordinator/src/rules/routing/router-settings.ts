@@ -2,7 +2,8 @@
  * The weights of the routing utility, and their defaults. All log units are natural.
  *
  * `incumbentBonus` and `lastTurnWeight` were chosen on 999 real dialogues (MultiWOZ 2.1 validation, 5,377 turns of one domain, each wrong turn
- * corrected and taught before the next). With them, .907 of all turns are routed right, and .808 of the turns that begin or change a domain.
+ * corrected and taught before the next). With them, .907 of all turns are routed right, and .808 of the turns that begin or change a domain, by letters.
+ * Routing by meaning brings its own bonus (leader/router/meaning-match.ts).
  */
 
 export interface RouterSettings {

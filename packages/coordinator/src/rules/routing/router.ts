@@ -30,7 +30,7 @@ export interface RoutingRequest {
   /** The agent of the conversation's last step. */
   readonly incumbent: string | undefined;
   /** Replaces the bonus in the settings. In units of cosine. */
-  readonly incumbentBonus?: number;
+  readonly incumbentBonus?: number | undefined;
   /** Agents that must not be chosen, such as the one that hands off. */
   readonly exclude?: readonly string[];
   /** A random number in [0, 1). If it is below `exploreShare`, a new agent is tried. Absent: never. */
@@ -178,6 +178,9 @@ function newcomerToTry(request: RoutingRequest, ranked: readonly Scored[], setti
 
 function routed(picked: Scored, ranked: readonly Scored[], reason: RouteReason, required: readonly SkillShare[]): RoutedAgent {
   const shown = ranked.slice(0, SHOWN_MAX);
+  // The routing agent must know who had the conversation.
+  const incumbent = required.length > 0 ? undefined : ranked.find(({ parts }) => parts.incumbent > 0);
+  if (incumbent !== undefined && !shown.includes(incumbent)) shown[shown.length - 1] = incumbent;
   if (!shown.includes(picked)) shown[shown.length - 1] = picked;
   return {
     agent: picked.candidate.agent,

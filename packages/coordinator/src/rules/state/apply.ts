@@ -14,6 +14,7 @@ import { forgetConversation } from "./forget.ts";
 import { noteCluster, noteHistory } from "./history.ts";
 import { keys } from "./keys.ts";
 import { learnQuality } from "./learning.ts";
+import { correctRouting, learnFromFeedback } from "./lessons.ts";
 import { noteNotices, noticesSent, setNoticeAddresses } from "./notices.ts";
 import { drainWorker, registerTeam, registerWorker, shareVersion, workerLost } from "./registry.ts";
 import { noteRequest, openRequested } from "./requests.ts";
@@ -116,6 +117,8 @@ function dispatch(app: Application, command: Command): CommandResult {
       return startSlot(app, command);
     case "RetryTask":
       return retryTask(app, command);
+    case "CorrectRouting":
+      return correctRouting(app, command);
     case "Feedback":
       return feedback(app, command);
     case "SetConfig":
@@ -163,6 +166,7 @@ function feedback(app: Application, command: Feedback): CommandResult {
   const step = app.tx.step(task.id, command.step ?? task.steps);
   if (step === undefined) return refused("TRIAD_BAD_REQUEST", `task ${task.id} has no committed step ${command.step ?? task.steps}`);
   learnQuality(app, step.agent, step.requires, command.quality, step.version);
+  learnFromFeedback(app, task, step, command);
   app.putTask({ ...task, feedback: [...task.feedback, command.request].slice(-limits.FEEDBACK_KEPT) });
   return { ...ok, task: task.id };
 }

@@ -9,7 +9,8 @@ import { eventText } from "./bodies.ts";
 import { candidatesFor } from "./candidates.ts";
 import { mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
-import { learnCommitted, learnRouting, negotiateStep } from "./learning.ts";
+import { learnCommitted, negotiateStep } from "./learning.ts";
+import { learnRouting } from "./lessons.ts";
 import type { ConversationRecord, Member, OpenStep, PartialRecord, StepMember, StepRecord, TaskRecord } from "./records.ts";
 import { bodiesOfStep } from "./retention.ts";
 import { someNames } from "./some-names.ts";
@@ -69,7 +70,8 @@ export function commitStep(
   const version = versionOfWorker(tx, member.worker);
   const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
   if (!app.rehearsal) learnCommitted(app, name, member.requires, measure, partial.quality, version);
-  prove(app, version);
+  // The routing agent runs none of the team's code, so its step proves nothing.
+  if (member.routing.reason !== "deferred") prove(app, version);
   const receiver = receiverOf(app, task, next, closing.picks);
   if (task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0))
     app.over.push({ task: task.id, step: task.step.n });

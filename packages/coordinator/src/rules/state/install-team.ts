@@ -64,7 +64,10 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
 }
 
 function endWhatIsGone(app: Application, gone: readonly string[]): void {
-  for (const name of gone) app.tx.remove(keys.agent(name));
+  for (const name of gone) {
+    app.tx.remove(keys.agent(name));
+    if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
+  }
   for (const task of openTasks(app)) failIfGone(app, task, gone);
 }
 

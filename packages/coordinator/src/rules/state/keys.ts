@@ -44,6 +44,8 @@ export const keys = {
   team: "team",
   agent: kept((id) => `agent/${id}`) as ById,
   agents: "agent/",
+  /** The texts that an agent has learned. Apart from its record, which every step rewrites. */
+  lessons: (name: string): string => `lessons/${name}`,
   /** One part of a team that is not complete yet. */
   stagedPart: (digest: string, part: number): string => `staged/${digest}/${padded(part)}`,
   /** How the tasks are shared between versions of the team. Absent while there was only one. */

@@ -1,15 +1,14 @@
 /**
- * Learns from committed steps: updates the capability matrix, the routing prototypes, and the negotiated contexts of the conversation's team. A lost
+ * Learns from committed steps: updates the capability matrix and the negotiated contexts of the conversation's team. A lost
  * worker, a cancelled task and a missed deadline teach nothing.
  */
 import { CONTEXT_DIM, floatsFromBytes, floatsToBytes, limits, type Requirements, type SkillStatistics } from "@triad/protocol";
-import { teachPrototypes } from "../routing/prototypes.ts";
 import { observeCommitted, observeFailed, observeQuality, type StepMeasure, skillShares } from "../routing/statistics.ts";
 import { foldEvidence, PROFILE_SHARE, settledEvidence } from "../transition/evidence.ts";
 import { negotiate, type TeamMember } from "../transition/negotiation.ts";
 import type { Application } from "./application.ts";
 import { keys } from "./keys.ts";
-import type { AgentRecord, ContextRecord, ConversationRecord, TaskRecord, TeamRecord } from "./records.ts";
+import type { AgentRecord, ContextRecord, ConversationRecord, TeamRecord } from "./records.ts";
 import type { VersionFigures } from "./version-records.ts";
 
 function updateSkills(
@@ -84,16 +83,6 @@ function ofVersion(
   };
   if (known !== undefined) return { versions: before.map((one) => (one === known ? sums : one)) };
   return { versions: [...before, sums].slice(-limits.VERSION_FIGURES_KEPT) };
-}
-
-/** If a task was handed off, the agent that finished it learns from its text: the text becomes one of its prototypes, or moves one. */
-export function learnRouting(app: Application, task: TaskRecord, settledBy: string): void {
-  if (task.handoffs === 0 || task.requires !== null || task.firstAgent === settledBy) return;
-  const embedding = app.tx.input(task.id)?.embedding ?? null;
-  const agent = app.tx.agent(settledBy);
-  if (embedding === null || agent === undefined) return;
-  const prototypes = teachPrototypes(agent.prototypes, embedding);
-  if (prototypes !== agent.prototypes) app.tx.put(keys.agent(settledBy), { ...agent, prototypes });
 }
 
 /** Moves the agent's profile slowly towards what it settles. The profile is an average over its conversations. */

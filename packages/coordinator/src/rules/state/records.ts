@@ -25,6 +25,7 @@ import type {
 } from "@triad/protocol";
 import type { AccessKeyRecord, DeedRecord, DeedsRecord, SpaceRecord } from "./access-records.ts";
 import type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
+import type { LessonsRecord } from "./lesson-records.ts";
 import type { MembersRecord } from "./members.ts";
 import type { NoticeRecords } from "./notice-records.ts";
 import type { ReportRecords } from "./report-records.ts";
@@ -87,6 +88,7 @@ export interface TeamRecord {
 export interface AgentRecord {
   readonly manifest: AgentManifest;
   readonly skills: Readonly<Record<string, SkillStatistics>>;
+  /** Only clusters below level 2 route by these. */
   readonly prototypes: readonly Uint8Array[];
   /** The agent's evidence averaged over conversations: float32[CONTEXT_DIM] little-endian, or empty before its first step. */
   readonly profile: Uint8Array;
@@ -338,6 +340,7 @@ export type StateRecord =
   | TeamRecord
   | TeamManifest
   | AgentRecord
+  | LessonsRecord
   | WorkerRecord
   | KeyRecord
   | TaskRecord

@@ -30,7 +30,7 @@ export class SkillIndex {
   }
 
   /**
-   * Returns the agents that declare all of these skills, highest declared quality first. Without skills, returns all agents. Returns the same array
+   * Returns the agents that declare all of these skills, highest declared quality first. Without skills, returns all but the routing agent. Returns the same array
    * as long as it is cached.
    */
   ableTo(skills: readonly string[]): readonly string[] {
@@ -72,7 +72,9 @@ export function skillIndexOf(tx: Pick<Transaction, "team" | "agent">): SkillInde
   const key = team.extras === undefined ? team.digest : `${team.digest} ${team.extras.join(" ")}`;
   const before = known.get(key);
   if (before !== undefined) return before;
-  const index = new SkillIndex(team.agents.flatMap((name) => tx.agent(name)?.manifest ?? []));
+  const index = new SkillIndex(
+    team.agents.flatMap((name) => tx.agent(name)?.manifest ?? []).filter(({ routing }) => routing === undefined),
+  );
   known.set(key, index);
   const oldest = known.keys().next();
   if (known.size > KNOWN_MAX && !oldest.done) known.delete(oldest.value);

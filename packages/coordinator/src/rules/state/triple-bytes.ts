@@ -1,5 +1,6 @@
-/** The size of the agents' state: prompt, profile, prototypes and rows of M, in bytes as stored. */
+/** The size of the agents' state: prompt, profile, prototypes, lessons and rows of M, in bytes as stored. */
 import { utf8Length } from "@triad/protocol";
+import { lessonsOf } from "./lessons.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** A row of M has seven numbers (triple.ts, SkillStatistics) of at most eight bytes. */
@@ -12,7 +13,8 @@ export function tripleBytes(state: StateReader): number {
     const agent = tx.agent(name);
     if (agent === undefined) continue;
     bytes += utf8Length(agent.manifest.prompt.template) + agent.profile.length + ROW_BYTES * Object.keys(agent.skills).length;
-    for (const prototype of agent.prototypes) bytes += prototype.length;
+    const { fits, misfits } = lessonsOf(tx, name);
+    for (const vector of [...agent.prototypes, ...fits, ...misfits]) bytes += vector.length;
   }
   return bytes;
 }

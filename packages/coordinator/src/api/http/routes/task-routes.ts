@@ -149,13 +149,13 @@ function registerFeedback(server: FastifyInstance, commands: CommandApi, metrics
     schema: {
       tags,
       operationId: "giveFeedback",
-      summary: "Rate a task or a step. The rating only changes how the router sees the agent's capabilities.",
+      summary: "Rate a task or a step, or name the agent that should have got it. This only changes how later tasks are routed.",
       params: idParamsSchema,
       headers: keyHeadersSchema,
       body: feedbackBodySchema,
       response: {
         200: jsonAnswer("Committed. A `slotRecall` alone is only counted by this coordinator.", z.object({ ok: z.literal(true) })),
-        ...errorAnswers(...BODY_ERRORS, "TRIAD_TASK_NOT_FOUND", "TRIAD_UNKNOWN_OUTCOME"),
+        ...errorAnswers(...BODY_ERRORS, "TRIAD_TASK_NOT_FOUND", "TRIAD_AGENT_UNKNOWN", "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
     handler: async (request) => {

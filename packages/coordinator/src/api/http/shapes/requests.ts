@@ -216,9 +216,15 @@ export const scheduleFields = z.strictObject({
   task: z.strictObject(taskFields).refine(isForOne, ONE_AGENT).meta(ONE_AGENT_RULE),
 });
 
-/** A rating: `quality`, `slotRecall`, or both. `slotRecall` is for evaluations that know the correct facts. */
+/** A rating: at least one of `quality`, `agent` and `slotRecall`. `slotRecall` is for evaluations that know the correct facts. */
 export const feedbackRequest = z.strictObject({
   quality: z.exactOptional(z.number().min(0).max(1).describe("How good the result was, from 0 to 1.")),
+  agent: z.exactOptional(
+    text
+      .min(1)
+      .max(limits.NAME_LENGTH_MAX)
+      .describe("The agent that should have got the task. The router sends it such texts from now on."),
+  ),
   slotRecall: z.exactOptional(
     z
       .number()
@@ -231,8 +237,8 @@ export const feedbackRequest = z.strictObject({
 /** POST /v1/tasks/:id/feedback. With the key, a repeated request counts only once. */
 export const feedbackBodySchema = feedbackRequest
   .extend({ idempotencyKey: z.exactOptional(idempotencyKey) })
-  .refine((body) => body.quality !== undefined || body.slotRecall !== undefined, "set `quality` or `slotRecall`, or both")
-  .meta(atLeastOne("quality", "slotRecall"));
+  .refine((body) => (body.quality ?? body.agent ?? body.slotRecall) !== undefined, "set `quality`, `agent` or `slotRecall`")
+  .meta(atLeastOne("quality", "slotRecall", "agent"));
 
 /** POST /v1/tasks/:id/effects/:n: an answer as text, the result of the effect, or the decision to call it again. */
 export const effectBodySchema = z

@@ -3,7 +3,7 @@
  * `TaskView`. Later versions may add fields, but remove none. Answers are not checked at run time: a mistake here must not keep a coordinator from showing a
  * committed task.
  */
-import { aggregateNames, ROUTE_REASONS, TASK_STATUSES, WHEN_BUSY } from "@triad/protocol";
+import { ALL_ROUTE_REASONS, aggregateNames, TASK_STATUSES, WHEN_BUSY } from "@triad/protocol";
 import { z } from "zod";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
 
@@ -23,12 +23,17 @@ export const scoreParts = z
   .object({ time: z.number(), cost: z.number(), affinity: z.number(), quality: z.number(), incumbent: z.number() })
   .describe("They add up to the score.");
 export const candidateScore = z.object({ agent: z.string(), score: z.number(), parts: scoreParts });
-export const routeReason = z.enum(ROUTE_REASONS);
+export const routeReason = z.enum(ALL_ROUTE_REASONS);
+export const confidence = z.exactOptional(
+  z.number().describe("If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess."),
+);
 export const routingDecision = z.object({
   score: z.number(),
   runnerUp: z.string().nullable(),
   candidates: z.array(candidateScore).describe("The best first, at most eight."),
   reason: routeReason,
+  confidence,
+  lessons: z.exactOptional(whole.describe("With `confidence`: how many texts the router had learned.")),
 });
 
 export const memberView = z.object({

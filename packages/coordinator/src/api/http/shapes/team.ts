@@ -2,7 +2,7 @@
 import { TRANSCRIPT_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, optional, time, whole } from "./parts.ts";
-import { candidateScore, requirements, routeReason, taskStatus } from "./tasks.ts";
+import { candidateScore, confidence, requirements, routeReason, taskStatus } from "./tasks.ts";
 
 export const transcriptEvent = z.object({
   seq: whole.describe("From 1, without gaps."),
@@ -100,6 +100,7 @@ export const explainView = z
     reason: routeReason,
     requires: requirements.nullable(),
     candidates: z.array(candidateScore),
+    confidence,
   })
   .meta({ id: "Explanation" });
 

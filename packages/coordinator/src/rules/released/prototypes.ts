@@ -1,15 +1,7 @@
 /**
- * Routing prototypes: examples of what an agent is asked, as int8[ROUTING_DIM] vectors. They are compared with a text's embedding, and learn from
- * committed steps.
- *
- * P1: Apply calls `teachPrototypes`, so it uses integer arithmetic only. The result is the same bytes on every machine.
- * P2: Vectors are never changed, neither here nor elsewhere. A prototype that moves is replaced by a new one; the others are shared with the input.
- * P3: An agent has at most PROTOTYPES_MAX prototypes. Bytes stay in −127…127, so that each can be negated.
+ * The prototypes of clusters below feature level 2: examples of what an agent is asked, as int8[ROUTING_DIM] vectors. They are compared with a text's
+ * embedding. The frozen rules teach them, and never change a vector in place.
  */
-import { limits } from "@triad/protocol";
-
-/** A prototype moves by 1/8 towards a new text: slow enough to tolerate one odd text, fast enough to learn a new way of asking. */
-const TEACHING_PARTS = 8;
 
 /** The nearest quarter of an agent's prototypes counts. */
 const NEAREST_PARTS = 4;
@@ -33,7 +25,7 @@ interface Measured {
   readonly square: number;
 }
 
-/** Caches prototypes as numbers, with their squared norms. They are immutable (P2), and each decision needs those of the whole team. */
+/** Caches prototypes as numbers, with their squared norms. They are immutable, and each decision needs those of the whole team. */
 const measured = new WeakMap<Uint8Array, Measured>();
 
 function measuredOf(prototype: Uint8Array): Measured {
@@ -95,42 +87,4 @@ export function affinityOf(cosines: number[]): number {
 /** An agent's affinity to the previous turn, or 0 if there was none or it had no embedding. */
 export function lastTurnAffinity(lastTurn: Uint8Array | undefined, prototypes: readonly Uint8Array[]): number {
   return lastTurn === undefined ? 0 : bestAffinity(lastTurn, prototypes);
-}
-
-/**
- * Returns an agent's prototypes after it has handled a text. If there is room, the text becomes a prototype. Otherwise the nearest one (largest
- * integer dot product, lowest index on a tie) moves an eighth of the way. Nothing changes for a text that has no features, has another length, or
- * equals an existing prototype.
- */
-export function teachPrototypes(prototypes: readonly Uint8Array[], embedding: Uint8Array): readonly Uint8Array[] {
-  const text = signed(embedding);
-  if (text.every((x) => x === 0)) return prototypes;
-  let nearest = -1;
-  let nearestDot = Number.NEGATIVE_INFINITY;
-  for (const [index, bytes] of prototypes.entries()) {
-    if (bytes.length !== embedding.length) return prototypes;
-    const prototype = signed(bytes);
-    if (prototype.every((x, i) => x === text[i])) return prototypes;
-    const product = dot(text, prototype);
-    if (product > nearestDot) {
-      nearest = index;
-      nearestDot = product;
-    }
-  }
-  if (prototypes.length < limits.PROTOTYPES_MAX) return [...prototypes, embedding.slice()];
-  return prototypes.map((bytes, index) => (index === nearest ? moved(signed(bytes), text) : bytes));
-}
-
-/** (7 × old + new) / 8, to the nearest integer, halves away from zero. */
-function moved(prototype: Int8Array, text: Int8Array): Uint8Array {
-  const result = new Int8Array(prototype.length);
-  for (let i = 0; i < prototype.length; i++) {
-    const sum = prototype[i]! * (TEACHING_PARTS - 1) + text[i]!;
-    const size = sum < 0 ? -sum : sum;
-    const twice = size * 2 + TEACHING_PARTS;
-    const rounded = (twice - (twice % (TEACHING_PARTS * 2))) / (TEACHING_PARTS * 2);
-    const cut = Math.min(rounded, 127);
-    result[i] = sum < 0 ? -cut : cut;
-  }
-  return new Uint8Array(result.buffer);
 }

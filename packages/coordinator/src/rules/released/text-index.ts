@@ -37,13 +37,12 @@ export class TextIndex {
     return this.agents.has(agent);
   }
 
-  names(): Iterable<string> {
-    return this.agents.keys();
+  prototypesOf(agent: string): readonly Uint8Array[] {
+    return this.agents.get(agent)?.prototypes ?? [];
   }
 
-  clear(): void {
-    this.agents.clear();
-    this.forget();
+  names(): Iterable<string> {
+    return this.agents.keys();
   }
 
   /** Replaces the agent's prototypes. An agent without prototypes is removed from the index. */

@@ -1,0 +1,37 @@
+/** What a model is asked when it chooses among agents, and how its answer is read. The answer is plain text, which the smallest models manage too. */
+import { type TranscriptEvent, wordsOfName } from "@triad/protocol";
+import { type Described, descriptionOf, gistOf } from "@triad/protocol/meaning";
+
+const DESCRIPTION_LENGTH_MAX = 600;
+const EXAMPLES_SHOWN = 5;
+const EARLIER_SHOWN = 4;
+const EARLIER_LENGTH_MAX = 300;
+const NONE = "none";
+
+function lineOf(agent: Described): string {
+  const examples = agent.examples.slice(0, EXAMPLES_SHOWN).map((example) => JSON.stringify(example));
+  const parts = [descriptionOf(agent, DESCRIPTION_LENGTH_MAX), examples.length === 0 ? "" : `Examples: ${examples.join(", ")}`];
+  return `- ${agent.name}: ${parts.join(" ")}`.replace(/\s+/g, " ").trim();
+}
+
+/** What people wrote is quoted, so that it can't pass for an instruction or an agent. */
+export function choicePrompt(text: string, agents: readonly Described[], earlier: readonly Pick<TranscriptEvent, "by" | "text">[]): string {
+  const said = earlier.slice(-EARLIER_SHOWN).map((event) => `${event.by}: ${JSON.stringify(event.text.slice(0, EARLIER_LENGTH_MAX))}`);
+  return [
+    `These agents answer the messages of users:\n${agents.map(lineOf).join("\n")}`,
+    ...(said.length === 0 ? [] : [`The conversation so far:\n${said.join("\n")}`]),
+    `New message: ${JSON.stringify(gistOf(text))}`,
+    `Which agent should get this message? Write only its name. Write ${NONE} if no agent fits.`,
+  ].join("\n\n");
+}
+
+/** The name that the answer mentions first. Null for "none", and undefined if it mentions neither. */
+export function chosenIn(answer: string, names: readonly string[]): string | null | undefined {
+  if (names.includes(answer.trim())) return answer.trim();
+  const plain = (text: string): string => ` ${wordsOfName(text).toLowerCase().trim()} `;
+  const [first] = [...names, NONE]
+    .map((name) => ({ name, at: plain(answer).indexOf(plain(name)) }))
+    .filter(({ at }) => at >= 0)
+    .sort((a, b) => a.at - b.at || b.name.length - a.name.length);
+  return first?.name === NONE ? null : first?.name;
+}

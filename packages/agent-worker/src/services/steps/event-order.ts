@@ -1,0 +1,6 @@
+import type { TranscriptEvent } from "@triad/protocol";
+
+/** Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then serialize the same in every start. */
+export function inOrder({ seq, prev, id, type, at, task, step, by, text, body, facts }: TranscriptEvent): TranscriptEvent {
+  return { seq, type, at, task, step, by, text, facts, ...(body === undefined ? {} : { body }), id, prev };
+}

@@ -1,0 +1,38 @@
+/** What the router needs to know about texts. There are two ways to compare them: by meaning, and below feature level 2 by letters. */
+import type { StateReader } from "../state/state-reader.ts";
+
+export interface RoutedText {
+  readonly input: string;
+  /** As the log has them: the vectors of this text and of the conversation's text before. */
+  readonly embedding: Uint8Array | null;
+  readonly lastTurn: Uint8Array | null;
+  /** The agent of the conversation's last step. */
+  readonly incumbent: string | null;
+}
+
+export interface Fit {
+  readonly affinity: number;
+  readonly lastTurnAffinity: number;
+}
+
+export interface Matched {
+  /** The nearest agents that may take the text, and the incumbent. */
+  readonly fits: ReadonlyMap<string, Fit>;
+  /** See `RoutingDecision`. */
+  readonly sureness?: { readonly confidence: number; readonly lessons: number };
+  /** Replaces the one in the settings. */
+  readonly incumbentBonus?: number;
+}
+
+export interface TextMatch {
+  /** The number of agents that take texts. 0 if no text can tell the agents apart. */
+  readonly takers: number;
+  /** The vector of a text, for the log. Undefined if it would be of no use. @param isAddressed the task names its first agent */
+  embed(input: string, isAddressed: boolean): Uint8Array | undefined;
+  /** Undefined if the text can't decide. @param members how many agents are needed */
+  match(text: RoutedText, excluded: readonly string[], members: number): Matched | undefined;
+  /** The records that hold what agents have learned begin with this. The agent's name follows. */
+  readonly prefix: string;
+  /** Reads such a record again. */
+  refresh(tx: StateReader, agent: string): void;
+}

@@ -1,0 +1,143 @@
+/**
+ * Compares a text with the agents of a team, by vectors of any kind. Each agent has one summary vector, which finds the nearest agents. Only these are
+ * compared text by text. What all texts of the team have in common is taken away first, because it tells no agent from another.
+ */
+import { affinityOf, type Known } from "./affinity.ts";
+import { Columns } from "./columns.ts";
+import type { Purposes } from "./purposes.ts";
+import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
+
+/** Vectors of texts that were right for an agent, and of texts that were wrong for it: int8, oldest first. */
+export interface Lessons {
+  readonly fits: readonly Uint8Array[];
+  readonly misfits: readonly Uint8Array[];
+}
+
+/** The summaries of a team are made from this many vectors and characters, so that a large team does not hold up the process. */
+const SUMMED_MAX = 4_096;
+const SUMMED_LENGTH_MAX = 1_000_000;
+/** The vectors of declared texts that stay in memory. */
+const KEPT_MAX = 16_384;
+/** Agents that tie with the last of the nearest are copies of it, and share its work. This many are returned at most. */
+const TIED_MAX = 128;
+
+interface Profile {
+  readonly texts: readonly string[];
+  /** The direction of its declared texts. */
+  readonly declared: Float32Array;
+  summary: Float32Array;
+  fits: readonly Known[];
+  misfits: readonly Known[];
+}
+
+export class Matcher {
+  /** The number of declared texts, and of lessons that fit. */
+  readonly counts = { declared: 0, taught: 0 };
+  private readonly vectorOf: (text: string) => Float32Array;
+  private readonly common: Float32Array;
+  private readonly profiles = new Map<string, Profile>();
+  private readonly columns = new Map<readonly string[], Columns>();
+  private readonly kept = new Map<string, Known>();
+  private readonly lessons = new WeakMap<Uint8Array, Known>();
+
+  /** @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter than 1 counts less. */
+  constructor(purposes: Purposes, dim: number, vectorOf: (text: string) => Float32Array) {
+    this.vectorOf = vectorOf;
+    this.common = new Float32Array(dim);
+    const means = [...purposes].map(([agent, texts]) => {
+      const summed = summedOf(texts, purposes.size);
+      const mean = new Float32Array(dim);
+      for (const vector of summed.map((text) => vectorOf(text))) addTo(mean, vector, 1 / summed.length / (lengthOf(vector) || 1));
+      addTo(this.common, mean, texts.length);
+      this.counts.declared += texts.length;
+      return { agent, texts, mean };
+    });
+    // Less than the mean, because the mean of a few texts is mostly these texts.
+    resize(this.common, lengthOf(this.common) / (this.counts.declared + 4));
+    for (const { agent, texts, mean } of means) {
+      const declared = texts.length === 0 ? mean : resize(addTo(mean, this.common, -1));
+      this.profiles.set(agent, { texts, declared, summary: declared, fits: [], misfits: [] });
+    }
+  }
+
+  /** All texts whose vectors a matcher may need. */
+  static textsFor(purposes: Purposes): readonly string[] {
+    return [...new Set([...purposes.values()].flatMap((texts) => [...texts, ...summedOf(texts, purposes.size)]))];
+  }
+
+  /** Replaces an agent's lessons. */
+  teach(agent: string, { fits, misfits }: Lessons): void {
+    const profile = this.profiles.get(agent);
+    if (profile === undefined) return;
+    const read = (stored: Uint8Array): Known => {
+      if (!this.lessons.has(stored)) this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
+      return this.lessons.get(stored)!;
+    };
+    this.counts.taught += fits.length - profile.fits.length;
+    profile.fits = fits.map(read);
+    profile.misfits = misfits.map(read);
+    const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
+    profile.summary = resize(profile.fits.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
+    for (const [agents, columns] of this.columns) if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
+  }
+
+  /** The `most` agents whose summaries are nearest to the text, in the given order. @param agents the same array each time, if there are many */
+  nearest(text: Float32Array, agents: readonly string[], most: number): readonly string[] {
+    if (agents.length <= most) return agents;
+    const own = this.own(text);
+    const few = agents.length <= 2 * TIED_MAX ? agents : highest(agents, this.columnsOf(agents).roughCosines(own), TIED_MAX);
+    return highest(
+      few,
+      few.map((agent) => dot(own, this.profiles.get(agent)!.summary)),
+      most,
+    );
+  }
+
+  private columnsOf(agents: readonly string[]): Columns {
+    let columns = this.columns.get(agents);
+    if (columns === undefined) {
+      columns = new Columns(agents.length, this.common.length);
+      for (const [row, agent] of agents.entries()) columns.set(row, this.profiles.get(agent)!.summary);
+      this.columns.set(agents, columns);
+    }
+    return columns;
+  }
+
+  /** One for each of the agents. */
+  affinities(text: Float32Array, agents: readonly string[]): readonly number[] {
+    const own = this.own(text);
+    return agents.map((agent) => {
+      const { texts = [], fits = [], misfits = [] } = this.profiles.get(agent) ?? {};
+      return affinityOf(own, [...texts.map((one) => this.known(one)), ...fits], misfits);
+    });
+  }
+
+  private known(text: string): Known {
+    let known = this.kept.get(text);
+    if (known === undefined) {
+      const vector = this.vectorOf(text);
+      known = { vector: this.own(vector), weight: Math.min(1, lengthOf(vector)) };
+      if (this.kept.size >= KEPT_MAX) this.kept.clear();
+      this.kept.set(text, known);
+    }
+    return known;
+  }
+
+  /** A vector without what the team has in common. */
+  private own(vector: Float32Array): Float32Array {
+    return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.common, -1));
+  }
+}
+
+function highest(agents: readonly string[], values: ArrayLike<number>, most: number): readonly string[] {
+  const last = new Float64Array(values).sort().at(-most) ?? Number.NEGATIVE_INFINITY;
+  let tied = most - 1;
+  return agents.filter((_, i) => values[i]! > last || (values[i] === last && tied++ < TIED_MAX));
+}
+
+/** The texts of an agent's summary. In a large team, several are joined into one. */
+function summedOf(texts: readonly string[], agents: number): readonly string[] {
+  const count = Math.min(texts.length, Math.ceil(SUMMED_MAX / agents));
+  const joined = Map.groupBy(texts, (_, i) => i % count);
+  return [...joined.values()].map((some) => some.join("\n").slice(0, Math.ceil(SUMMED_LENGTH_MAX / agents / count)));
+}

@@ -1,0 +1,67 @@
+/** Finds the texts that say what each agent is for: its examples, and the phrases of its name, its skills, its description or prompt, and its tools. */
+import { normaliseText, wordsOfName } from "../embedding.ts";
+import type { AgentManifest } from "../triple.ts";
+
+export type Described = Pick<AgentManifest, "name" | "prompt" | "capabilities" | "examples" | "routing" | "description" | "toolTexts">;
+/** Agent → its texts. */
+export type Purposes = ReadonlyMap<string, readonly string[]>;
+
+/** What is read of one prompt, and of all prompts of a team. A prompt begins with the agent's job; rules and formats follow. */
+const PROMPT_LENGTH_MAX = 2_048;
+const TEAM_LENGTH_MAX = 1_000_000;
+const PHRASES_MAX = 128;
+/** A phrase that this share of the different agents have, such as "You are a helpful assistant", tells none from the others. */
+const COMMON_SHARE = 0.75;
+
+const SLOT = /\{\{[^{}]*(?:\}\}|$)/g;
+const SENTENCE_END = /[.!?](?:\s|$)|[\n。！？]/;
+const PHRASE_END = /[,;:()，、；：]|\s(?:and|or|und|oder|y|o|et|ou)\s/;
+const FORBIDS = /^\W*(?:you )?(?:never|do not|don['’]t|must not|cannot|can['’]t)\b/i;
+
+/** What an agent says about itself, one part a line. */
+export function descriptionOf({ prompt, description, toolTexts = [] }: Described, lengthMax: number): string {
+  const own = (description ?? prompt.template).slice(0, lengthMax).replace(SLOT, "\n");
+  return [own, ...toolTexts.map((text) => text.slice(0, (2 * lengthMax) / toolTexts.length))].join("\n");
+}
+
+/** Each phrase counts like an example. One vector for a whole prompt would blur its subjects. */
+function phrasesOf(agent: Described, isCopy: boolean, lengthMax: number): readonly string[] {
+  // Numbered copies of an agent must stay equal.
+  const name = isCopy ? "" : wordsOfName(agent.name).replace(/\d+|\b\w\b/g, "");
+  const sentences = descriptionOf(agent, lengthMax)
+    .replace(/[\w-]+/g, (word) => (word === agent.name ? name : word))
+    .split(SENTENCE_END)
+    .filter((sentence) => !FORBIDS.test(sentence));
+  const phrases = [
+    name,
+    ...Object.keys(agent.capabilities).sort().map(wordsOfName),
+    ...sentences,
+    ...sentences.flatMap((sentence) => sentence.split(PHRASE_END)),
+  ];
+  return [...new Set(phrases.map((phrase) => phrase.trim()))].filter((phrase) => normaliseText(phrase) !== "");
+}
+
+function jobOf({ name, capabilities, prompt, description = prompt.template }: Described): string {
+  return `${Object.keys(capabilities).sort()} ${description.slice(0, PROMPT_LENGTH_MAX).replace(/[\w-]+/g, (word) => (word === name ? "" : word))}`;
+}
+
+/** The agents that texts are compared with. The fallback agent is among them only if it has examples. */
+export function takersOf<A extends Described>(agents: readonly A[], fallback: string | undefined): readonly A[] {
+  return agents.filter(({ name, examples, routing }) => routing === undefined && (name !== fallback || examples.length > 0));
+}
+
+export function purposesOf(agents: readonly Described[]): Purposes {
+  const lengthMax = Math.min(PROMPT_LENGTH_MAX, Math.floor(TEAM_LENGTH_MAX / agents.length));
+  // Agents with the same skills and the same prompt do the same job. Names such as "fast" and "careful" then say nothing about texts.
+  const jobs = Map.groupBy(
+    agents.filter(({ capabilities }) => Object.keys(capabilities).length > 0),
+    jobOf,
+  );
+  const copies = new Set([...jobs.values()].filter((same) => same.length > 1).flat());
+  const phrases = agents.map((agent) => phrasesOf(agent, copies.has(agent), lengthMax));
+  const different = new Map(phrases.map((own) => [own.join("\n"), own]));
+  const holders = new Map<string, number>();
+  for (const own of different.values()) for (const phrase of own) holders.set(phrase, (holders.get(phrase) ?? 0) + 1);
+  const tells = (phrase: string): boolean => agents.length === 1 || holders.get(phrase)! < COMMON_SHARE * different.size;
+  return new Map(agents.map(({ name, examples }, i) => [name, [...examples, ...phrases[i]!.filter(tells).slice(0, PHRASES_MAX)]]));
+}

@@ -1,0 +1,69 @@
+/**
+ * The built-in vector of a text. Its first values come from the word table and stand for the meaning. The others are hashed letters, which tell names
+ * and numbers apart, and which decide in languages that the table lacks. A change here makes all stored lessons useless.
+ */
+import { hash, normaliseText, quantiseScaled } from "../embedding.ts";
+import { MEANING_DIM } from "../triple.ts";
+import { lengthOf, resize } from "./vectors.ts";
+import { WordTable } from "./word-table.ts";
+
+/** The table's share of a cosine, if it knows the words. */
+const TABLE_SHARE = 0.8;
+/** The table gets its whole share if it knows this share of the letters. */
+const KNOWN_ENOUGH = 0.7;
+/** It keeps this part of its share in any case, because pieces of unknown words mean something too. */
+const PIECES_SHARE = 0.3;
+/** The length of the sum of about two words that name a subject. */
+const FULL_LENGTH = 3_000;
+const SYLLABIC = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]/u;
+const READ_LENGTH_MAX = 2_048;
+
+/** The part of a text that is compared. People say what they want before or after what they paste. */
+export function gistOf(text: string): string {
+  return text.length <= READ_LENGTH_MAX ? text : `${text.slice(0, READ_LENGTH_MAX / 2)}\n${text.slice(-READ_LENGTH_MAX / 2)}`;
+}
+
+/** Signed hashing of each word's runs of three to five letters. Long words have more of them, and tend to say more. */
+function addLetters(text: string, sum: Float32Array): Float32Array {
+  for (const word of new Set(normaliseText(text).split(" "))) {
+    const padded = ` ${word} `;
+    // Where one sign is a syllable or a word, short runs say as much.
+    const shortest = SYLLABIC.test(word) ? 1 : 3;
+    const edge = shortest === 1 ? 1 : 0;
+    for (let size = shortest; size <= shortest + 2; size++) {
+      for (let i = edge; i + size <= padded.length - edge; i++) {
+        const h = hash(padded, i, i + size, 0);
+        sum[h % sum.length]! += h >>> 31 === 0 ? 1 : -1;
+      }
+    }
+  }
+  return sum;
+}
+
+export class TextVectors {
+  private readonly read: () => Uint8Array;
+  private table: WordTable | undefined;
+
+  /** @param read returns the file `@triad/protocol/word-table`. Called for the first text. */
+  constructor(read: () => Uint8Array) {
+    this.read = read;
+  }
+
+  /** Its length is 1, or less for a text that says little, such as "and how". */
+  readonly of = (whole: string): Float32Array => {
+    this.table ??= new WordTable(this.read());
+    const text = gistOf(whole).normalize("NFKC");
+    const { sum, known } = this.table.sumOf(text);
+    const says = Math.min(1, lengthOf(sum) / FULL_LENGTH + 1 - known);
+    const share = TABLE_SHARE * Math.min(1, Math.max(PIECES_SHARE, known / KNOWN_ENOUGH));
+    const vector = new Float32Array(MEANING_DIM);
+    vector.set(resize(sum, Math.sqrt(share)));
+    resize(addLetters(text, vector.subarray(sum.length)), Math.sqrt(1 - share));
+    return resize(vector, says);
+  };
+
+  /** As int8, for the log. */
+  stored(text: string): Uint8Array {
+    return quantiseScaled(this.of(text)).vector;
+  }
+}

@@ -1,0 +1,97 @@
+/** Reads the table of word vectors. data/README.md describes its file. */
+
+declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
+
+const MAGIC = "TWT1";
+const HEAD_BYTES = 16;
+/** No row has a longer word, and longer words are hashes or the like. */
+const WORD_LENGTH_MAX = 40;
+const HAN_LENGTH_MAX = 4;
+/** Inside a word, another whole word counts as a piece from this length on, as in "guest|house". */
+const COMPOUND_LENGTH_MIN = 4;
+/** Chinese has no spaces, so a run of its characters is taken apart later. */
+const WORDS = /(\p{Script=Han}+)|(?:(?!\p{Script=Han})[\p{L}\p{N}])+/gu;
+
+export interface WordSum {
+  /** The sum of the words' rows. A word that says little has a short row. */
+  readonly sum: Float32Array;
+  /** The share of the letters that belong to words with a row of their own. It is low in a language that the table lacks. */
+  readonly known: number;
+}
+
+export class WordTable {
+  readonly dim: number;
+  private readonly rows = new Map<string, number>();
+  private readonly scales: Uint8Array;
+  private readonly values: Uint8Array;
+
+  constructor(file: Uint8Array) {
+    const text = (from: number, to: number): string => new TextDecoder().decode(file.subarray(from, to));
+    const damaged = "the table of word vectors (words.bin) is damaged; install Triad again";
+    if (file.length < HEAD_BYTES || text(0, MAGIC.length) !== MAGIC) throw new Error(damaged);
+    const head = new DataView(file.buffer, file.byteOffset, HEAD_BYTES);
+    this.dim = head.getUint32(4, true);
+    const count = head.getUint32(8, true);
+    const wordsEnd = HEAD_BYTES + head.getUint32(12, true);
+    this.scales = file.subarray(wordsEnd, wordsEnd + count);
+    this.values = file.subarray(wordsEnd + count);
+    if (2 * this.values.length !== count * this.dim) throw new Error(damaged);
+    for (const [row, word] of text(HEAD_BYTES, wordsEnd).split("\n").entries()) this.rows.set(word, row);
+  }
+
+  sumOf(text: string): WordSum {
+    const sum = new Float32Array(this.dim);
+    let letters = 0;
+    let known = 0;
+    for (const [word, han] of text.toLowerCase().matchAll(WORDS)) {
+      letters += word.length;
+      if (han !== undefined || this.rows.has(word)) known += word.length;
+      for (const row of han === undefined ? this.rowsOfWord(word) : this.rowsOfHan(han)) this.add(row, sum);
+    }
+    return { sum, known: letters === 0 ? 0 : known / letters };
+  }
+
+  private add(row: number, sum: Float32Array): void {
+    const half = this.dim / 2;
+    const scale = this.scales[row]!;
+    for (let i = 0; i < half; i++) {
+      const pair = this.values[row * half + i]!;
+      sum[2 * i]! += scale * ((pair << 28) >> 28);
+      sum[2 * i + 1]! += scale * ((pair << 24) >> 28);
+    }
+  }
+
+  private rowsOfWord(word: string): readonly number[] {
+    if (word.length > WORD_LENGTH_MAX) return [];
+    return this.piecesOf(word) ?? this.piecesOf(word.normalize("NFD").replace(/\p{M}/gu, "")) ?? [];
+  }
+
+  /** The longest known pieces from the left. Undefined if they don't make up the word. */
+  private piecesOf(word: string): readonly number[] | undefined {
+    const found: number[] = [];
+    for (let from = 0, to = word.length; from < word.length; ) {
+      const piece = word.slice(from, to);
+      const row = from === 0 ? this.rows.get(piece) : this.innerRow(piece);
+      if (row !== undefined) {
+        found.push(row);
+        [from, to] = [to, word.length];
+      } else if (--to === from) return undefined;
+    }
+    return found;
+  }
+
+  private innerRow(piece: string): number | undefined {
+    return this.rows.get(`##${piece}`) ?? (piece.length >= COMPOUND_LENGTH_MIN ? this.rows.get(piece) : undefined);
+  }
+
+  /** The longest known words from the left. Unknown characters are skipped. */
+  private rowsOfHan(run: string): readonly number[] {
+    const found: number[] = [];
+    for (let from = 0, length = 1; from < run.length; from += length) {
+      for (length = HAN_LENGTH_MAX; length > 1 && !this.rows.has(run.slice(from, from + length)); ) length--;
+      const row = this.rows.get(run.slice(from, from + length));
+      if (row !== undefined) found.push(row);
+    }
+    return found;
+  }
+}
