@@ -5,6 +5,7 @@
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { dataFile } from "../../shared/data-file.ts";
 import { finalNumber } from "../../solver/team/questions/final-number.ts";
 import { wordsOf } from "./rouge.ts";
 
@@ -31,9 +32,8 @@ const FILES: Readonly<Record<SetName, string>> = {
   gsm8k: join("gsm8k_recorded", "dev", "recorded.jsonl"),
   bbh: join("bbh", "dev", "bbh.jsonl"),
 };
-const FOLDER_DEFAULT = join(import.meta.dirname, "../../../../shared/data");
 
-const pathOf = (set: SetName): string => join(process.env["TRIAD_DATA_DIR"] || FOLDER_DEFAULT, FILES[set]);
+const pathOf = (set: SetName): string => dataFile(FILES[set]);
 
 /** Names of the missing files. */
 export const missingFiles = (): readonly string[] => SETS.flatMap((set) => (existsSync(pathOf(set)) ? [] : [FILES[set]]));

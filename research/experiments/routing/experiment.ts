@@ -1,0 +1,135 @@
+/** `experiment routing`: how many sentences of real people reach the right agent, and what does that cost beside a triage agent? */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { createModel } from "../../../packages/agent-worker/src/adapters/models/create-model.ts";
+import type { Model } from "../../../packages/agent-worker/src/services/model.ts";
+import { TeamVectors } from "../../../packages/agent-worker/src/services/models/team-vectors.ts";
+import { UsageError } from "../../shared/usage-error.ts";
+import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions } from "../harness/experiment.ts";
+import { type Arm, byChance, byLetters, byMeaning, byTriage, Chooser } from "./arms.ts";
+import { CASES, hashOfData, missingFiles, PARTS, PROMPTS, type Sentence, type Trial, WITH_MODELS } from "./cases.ts";
+import { type Counts, RECORDED, type Setup, summariseRouting } from "./summary.ts";
+
+/** Language models get only the first sentences of each part. A tenth as many are out of scope. */
+const SAMPLE = { prompts: 50, others: 15, real: 4 } as const;
+const RECORDINGS = `replay:${new URL("recorded-answers.jsonl", import.meta.url)}`;
+
+function plan({ seeds, flags }: PlanOptions): Plan {
+  if (seeds > PARTS) throw new UsageError(`--seeds: the sentences are dealt into ${PARTS} parts, and each seed is one of them`);
+  const listOf = (flag: string): readonly string[] =>
+    String(flags[flag] ?? "")
+      .split(",")
+      .filter(Boolean);
+  const sideBySide = (name: string, model: string, sample: number): readonly Setup[] => [
+    { case: name, way: "built-in", model: "", sample },
+    { case: name, way: "choice", model, sample },
+    { case: name, way: "triage", model, sample },
+  ];
+  const setups: readonly Setup[] = [
+    ...[...CASES.keys()].flatMap((name) => [
+      ...(["chance", "hashing", "built-in"] as const).map((way) => ({ case: name, way, model: "", sample: 0 })),
+      ...listOf("embedding").map((model): Setup => ({ case: name, way: "embedding", model, sample: 0 })),
+    ]),
+    ...WITH_MODELS.flatMap((name) => sideBySide(name, RECORDED, name === PROMPTS ? SAMPLE.prompts : SAMPLE.others)),
+    ...listOf("model").flatMap((model, i) => sideBySide(PROMPTS, model, SAMPLE.real).slice(i === 0 ? 0 : 1)),
+  ];
+  return {
+    configuration: { parts: PARTS, version: 1 },
+    dataHash: hashOfData(),
+    cells: setups.flatMap((setup) =>
+      Array.from(
+        { length: seeds },
+        (_, i): Cell => ({ id: `${Object.values(setup).join(" ")} ${i + 1}`, seed: i + 1, parameters: { ...setup } }),
+      ),
+    ),
+  };
+}
+
+class RoutingRunner implements CellRunner {
+  readonly #models = new Map<string, { readonly model: Model; readonly vectors: TeamVectors }>();
+
+  async run({ seed, parameters }: Cell): Promise<readonly Measurement[]> {
+    const setup = parameters as unknown as Setup;
+    const { way, sample, model } = setup;
+    const trial = CASES.get(setup.case)!(seed);
+    const chooser = way === "choice" || way === "triage" ? new Chooser((await this.#model(model)).model) : undefined;
+    const arm = await this.#armOf(setup, trial, seed, chooser);
+    const { tested, outOfScope = [] } = trial;
+    const sentences = sample === 0 ? [...tested, ...outOfScope] : [...tested.slice(0, sample), ...outOfScope.slice(0, sample / 10)];
+    try {
+      const values: Counts = {
+        ...(await count(arm, sentences)),
+        agents: trial.agents.length,
+        calls: chooser?.calls ?? 0,
+        tokens: chooser?.tokens ?? 0,
+      };
+      return [{ clock: "wall", model: model === "" ? "none" : model === RECORDED ? "replayed" : "real", where: "core", values }];
+    } finally {
+      await arm[Symbol.asyncDispose]?.();
+    }
+  }
+
+  async #armOf({ way, model }: Setup, trial: Trial, seed: number, chooser: Chooser | undefined): Promise<Arm> {
+    if (chooser !== undefined) return way === "triage" ? byTriage(trial, chooser) : byMeaning(trial, { chooser });
+    if (way === "chance") return byChance(trial, seed);
+    const arm = way === "hashing" ? byLetters(trial) : byMeaning(trial, model === "" ? {} : { embedding: await this.#model(model) });
+    // The first text makes the vectors of the team.
+    await arm.route({ text: "hello", agent: null });
+    return arm;
+  }
+
+  async #model(name: string): Promise<{ readonly model: Model; readonly vectors: TeamVectors }> {
+    const surroundings = { teamUrl: pathToFileURL(join(process.cwd(), "team.ts")).href, env: process.env };
+    const known = this.#models.get(name) ?? {
+      model: await createModel(name === RECORDED ? RECORDINGS : name, surroundings),
+      vectors: new TeamVectors(),
+    };
+    this.#models.set(name, known);
+    return known;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#models.clear();
+  }
+}
+
+async function count(arm: Arm, sentences: readonly Sentence[]): Promise<Omit<Counts, "agents" | "calls" | "tokens">> {
+  const counts = { tested: 0, first: 0, inThree: 0, right: 0, asked: 0, outOfScope: 0, noticed: 0 };
+  const started = { cpu: process.cpuUsage(), ms: performance.now() };
+  for (const sentence of sentences) {
+    const { ranked, agent } = await arm.route(sentence);
+    if (sentence.agent === null) {
+      counts.outOfScope++;
+      counts.noticed += Number(agent === undefined);
+      continue;
+    }
+    counts.tested++;
+    counts.first += Number(ranked[0] === sentence.agent);
+    counts.inThree += Number(ranked.slice(0, 3).includes(sentence.agent));
+    counts.right += Number(agent === sentence.agent);
+    counts.asked += Number(agent === undefined);
+  }
+  const { user, system } = process.cpuUsage(started.cpu);
+  return { ...counts, processorMs: Math.round((user + system) / 1_000), wallMs: Math.round(performance.now() - started.ms) };
+}
+
+export const experiment: Experiment = {
+  name: "routing",
+  title: "Which agent gets a sentence",
+  asks: "How many sentences of real people reach the right agent, and what does the choice cost beside a triage agent that reads every message?",
+  paperSays: "tasks are routed to agents by their capabilities (its abstract has no figure for the choice)",
+  nullHypothesis: "H0: the built-in vectors choose no better than hashed letters.",
+  negativeControl: "Negative control: an agent drawn by lot must be right as often as one divided by the number of agents.",
+  seeds: { quick: 2, default: PARTS, full: PARTS },
+  flags: {
+    embedding: { type: "string", help: "embedding models to compare, with commas between them, such as local:models/NAME.onnx" },
+    model: { type: "string", help: "real language models that choose for a few sentences, such as local:models/NAME.gguf" },
+  },
+  plan,
+  begin: async () => {
+    const missing = missingFiles();
+    if (missing.length > 0) throw new UsageError(`the data sets are missing (TRIAD_DATA_DIR names their folder): ${missing.join(", ")}`);
+    return new RoutingRunner();
+  },
+  summarise: summariseRouting,
+};

@@ -1,0 +1,164 @@
+/** The tables, checks and picture of `experiment routing`. */
+import type { Panel } from "../../../bench/shared/picture/panel.ts";
+import { bootstrap, shown } from "../../shared/estimates.ts";
+import type { Check, Row, Summary, Table } from "../harness/experiment.ts";
+import { CASES, CORRECTED, PROMPTS } from "./cases.ts";
+
+export const RECORDED = "recorded answers";
+
+export interface Setup {
+  readonly case: string;
+  readonly way: "chance" | "hashing" | "built-in" | "embedding" | "choice" | "triage";
+  readonly model: string;
+  /** Sentences of each part. 0: all. */
+  readonly sample: number;
+}
+
+type OfSentences = "tested" | "first" | "inThree" | "right" | "asked" | "outOfScope" | "noticed";
+export type Counts = Readonly<Record<OfSentences | "agents" | "calls" | "tokens" | "processorMs" | "wallMs", number>>;
+
+interface Group extends Setup {
+  readonly label: string;
+  /** One for each seed. */
+  readonly parts: readonly Counts[];
+}
+
+type Figure = (parts: readonly Counts[]) => number;
+const sum = (parts: readonly Counts[], name: keyof Counts): number => parts.reduce((all, part) => all + part[name], 0);
+const shareOf =
+  (name: keyof Counts): Figure =>
+  (parts) =>
+    sum(parts, name) / sum(parts, "tested");
+const perMessage = (parts: readonly Counts[], name: keyof Counts): number =>
+  sum(parts, name) / (sum(parts, "tested") + sum(parts, "outOfScope"));
+const first = shareOf("first");
+const asked = shareOf("asked");
+const ofRouted: Figure = (parts) => sum(parts, "right") / Math.max(1, sum(parts, "tested") - sum(parts, "asked"));
+const noticed = (parts: readonly Counts[]): string =>
+  sum(parts, "outOfScope") === 0 ? "–" : `${sum(parts, "noticed")} of ${sum(parts, "outOfScope")}`;
+
+function groupsOf(rows: readonly Row[]): readonly Group[] {
+  return [...Map.groupBy(rows, ({ parameters }) => JSON.stringify(parameters)).values()].map((same) => {
+    const setup = same[0]!.parameters as unknown as Setup;
+    const model = setup.model.replace(/^.*[/#]|\.(?:onnx|gguf)$/g, "");
+    const labels: Partial<Record<Setup["way"], string>> = {
+      embedding: model,
+      choice: `choice among three: ${model}`,
+      triage: `triage agent: ${model}`,
+    };
+    return { ...setup, label: labels[setup.way] ?? setup.way, parts: same.map(({ values }) => values as Counts) };
+  });
+}
+
+const SETS = ["CLINC150", "Banking77", "SGD"] as const;
+const casesOf = (set: string): readonly string[] => [...CASES.keys()].filter((name) => name.startsWith(set));
+const shortOf = (name: string): string => name.replace(/^\w+, /, "");
+
+function firstChoices(set: string, whole: readonly Group[]): Table {
+  const own = whole.filter((group) => group.case.startsWith(set));
+  return {
+    title: `${set}, ${own[0]!.parts[0]!.agents} agents: the first choice is right`,
+    columns: ["", ...casesOf(set).map(shortOf)],
+    rows: [...Map.groupBy(own, ({ label }) => label)].map(([label, groups]) => [
+      label,
+      ...groups.map(({ parts }) => shown(bootstrap(parts, first), 3)),
+    ]),
+  };
+}
+
+const DOUBT_COLUMNS = ["", "", "sentences", "asked back", "right of the others", "out of scope, and asked back"] as const;
+
+function doubtCells({ case: name, label, parts }: Group): readonly string[] {
+  return [name, label, String(sum(parts, "tested")), asked(parts).toFixed(3), shown(bootstrap(parts, ofRouted), 3), noticed(parts)];
+}
+
+function askingBack(whole: readonly Group[]): Table {
+  return {
+    title: "With `routing: {}`, which asks the user when the router is not sure",
+    columns: [...DOUBT_COLUMNS, "right agent among the best three", "processor ms a message"],
+    rows: whole
+      .filter(({ way }) => way === "built-in" || way === "embedding")
+      .map((group) => [
+        ...doubtCells(group),
+        shareOf("inThree")(group.parts).toFixed(3),
+        perMessage(group.parts, "processorMs").toFixed(1),
+      ]),
+  };
+}
+
+function timeOf({ model, parts }: Group): string {
+  if (model === RECORDED) return "not recorded";
+  return model === "" || model.startsWith("local:")
+    ? `${perMessage(parts, "processorMs").toFixed(0)} of the processor`
+    : perMessage(parts, "wallMs").toFixed(0);
+}
+
+function sideBySide(sampled: readonly Group[]): Table {
+  return {
+    title: "Beside a triage agent, on the same sentences",
+    columns: [...DOUBT_COLUMNS, "right of all", "calls a message", "tokens a message", "ms a message"],
+    rows: sampled.map((group) => {
+      const { parts } = group;
+      return [
+        ...doubtCells(group),
+        shareOf("right")(parts).toFixed(3),
+        perMessage(parts, "calls").toFixed(2),
+        perMessage(parts, "tokens").toFixed(0),
+        timeOf(group),
+      ];
+    }),
+  };
+}
+
+function control(whole: readonly Group[]): Check {
+  const parts = whole.filter(({ way }) => way === "chance").flatMap((group) => group.parts);
+  const expected = parts.reduce((all, { tested, agents }) => all + tested / agents, 0) / sum(parts, "tested");
+  const holds = Math.abs(first(parts) - expected) < 0.02;
+  return { what: "an agent drawn by lot is right", expected: `${expected.toFixed(3)} ± 0.02`, measured: first(parts).toFixed(3), holds };
+}
+
+function panelOf(set: string, whole: readonly Group[]): Panel {
+  const groups = casesOf(set).map((name) => ({
+    name: shortOf(name)
+      .replace(/prompts, 1,000 |, 3 examples/, "")
+      .replace("examples", "ex."),
+    bars: whole.filter((group) => group.case === name).map(({ label, parts }) => ({ name: label, ...bootstrap(parts, first) })),
+  }));
+  return { kind: "bars", title: set, y: { label: "first choice is right", from: 0, to: 1 }, groups };
+}
+
+export function summariseRouting(rows: readonly Row[]): Summary {
+  const groups = groupsOf(rows);
+  const whole = groups.filter(({ sample }) => sample === 0);
+  const of = (name: string, way: Setup["way"]): readonly Counts[] =>
+    groups.find((group) => group.case === name && group.way === way)!.parts;
+  const routed = (parts: readonly Counts[]): string => `${ofRouted(parts).toFixed(3)} (${asked(parts).toFixed(3)} asked back)`;
+  const withTokens = (parts: readonly Counts[]): string =>
+    `${routed(parts)} for ${perMessage(parts, "tokens").toFixed(0)} tokens a message`;
+  const sentence = [
+    `From ten prompts alone and without a model, the router's first choice is right for ${shown(bootstrap(of(PROMPTS, "built-in"), first), 3)} of CLINC150's sentences, where hashed letters reach ${first(of(PROMPTS, "hashing")).toFixed(3)}.`,
+    `If it may ask back, the share of the others is ${routed(of(PROMPTS, "built-in"))}, and after 1,000 corrections ${routed(of(CORRECTED, "built-in"))}.`,
+    `With recorded answers of a large model, a choice among the best three gives ${withTokens(of(PROMPTS, "choice"))}, and a triage agent ${withTokens(of(PROMPTS, "triage"))}.`,
+  ].join(" ");
+  return {
+    sentence,
+    tables: [...SETS.map((set) => firstChoices(set, whole)), askingBack(whole), sideBySide(groups.filter(({ sample }) => sample > 0))],
+    checks: [control(whole)],
+    picture: {
+      description: `The share of sentences whose first choice is right, in three data sets. ${sentence}`,
+      caption:
+        "The product's router without a cluster, on held-out sentences. 95 % intervals over parts of the sentences and draws of the examples.",
+      panels: SETS.map((set) => panelOf(set, whole)),
+    },
+    figures: Object.fromEntries(whole.map((group) => [`${group.case}: ${group.label}`, first(group.parts)])),
+    caveats: [
+      "Sentences and labels are those of CLINC150 (clinc/oos-eval, CC BY 3.0), Banking77 (PolyAI, CC BY 4.0) and Schema-Guided Dialogue (SGD; Google Research, CC BY-SA 4.0). All are English. The ten prompts were written for this project.",
+      "Settings were chosen on CLINC150's `train` with the same ten prompts, and on half of Banking77. The tables are from CLINC150's `val` and the other half. Neither the settings nor the word table have seen SGD.",
+      "In SGD, an agent has its service's description as the prompt and the intents as tools. For all turns, the router is told the right agent of the turn before. Hashing has no examples there, so it always stays with that agent.",
+      "A correction names the right agent of a sentence. A rating says only whether the first choice was right. Hashing is the router of feature level 1, which learns no texts from either.",
+      "The recorded answers are model-made. A large model (Claude) gave them without seeing the labels, for many messages at once, and it may know these public sets from its training. It saw the prompts' messages and agents as lists, of Banking77 only the agents' names. It answered as the triage agent first. That answer also stands for the choice among three if it was one of them or `none`; otherwise it chose again.",
+      "Tokens are estimated from the prompts. A provider's cache would make the triage agent cheaper, because its list of agents never changes.",
+      "Times leave out the cluster. An embedding model's vectors are kept, so only a set's first case pays for those of the sentences. In small samples, the time includes the vectors of the team.",
+    ],
+  };
+}
