@@ -67,6 +67,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^scripts\/bootstrap$/, "sets up a checkout, as whoever runs this has done"],
   [/\bnode bench\//, "a bench runs for minutes, alone on its machine"],
   [/--strategy ensemble\b/, "needs as many agents as it asks for; test/integration/ensemble.test.ts"],
+  [/^curl\b.*\bMiniLM\b/, "a download; `triad experiment routing --embedding` runs the model"],
   [/^curl\b.*\bhuggingface\.co\b/, "scripts/test tarballs gets the model, and asks it"],
   [/--model\b|_API_KEY=|\.gguf\b/, "needs a model's key or file"],
   [/\btriad dev\b/, "runs until it is told to end; packages/cli/test/dev.test.ts"],

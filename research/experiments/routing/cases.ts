@@ -149,7 +149,7 @@ export const PROMPTS = "CLINC150, prompts";
 export const CORRECTED = "CLINC150, prompts, 1,000 corrections";
 const SERVICES = "SGD, first turns";
 /** The cases in which language models take part. */
-export const WITH_MODELS: readonly string[] = [PROMPTS, "Banking77, names, 3 examples", SERVICES];
+export const WITH_MODELS: readonly string[] = [PROMPTS, CORRECTED, "Banking77, names, 3 examples", SERVICES];
 
 function bankingByNames(seed: number): Trial {
   const nameOf = ({ agent }: Sentence): string => agent!.replace(/\W/g, "").slice(0, 40);

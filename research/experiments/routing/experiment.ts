@@ -14,6 +14,12 @@ import { type Counts, RECORDED, type Setup, summariseRouting } from "./summary.t
 const SAMPLE = { prompts: 50, others: 15, real: 4 } as const;
 const RECORDINGS = `replay:${new URL("recorded-answers.jsonl", import.meta.url)}`;
 
+/** Without the folder of a local model, which published results leave out. */
+const nameOf = (setup: Setup): string =>
+  Object.values(setup)
+    .join(" ")
+    .replace(/local:.*\//, "local:");
+
 function plan({ seeds, flags }: PlanOptions): Plan {
   if (seeds > PARTS) throw new UsageError(`--seeds: the sentences are dealt into ${PARTS} parts, and each seed is one of them`);
   const listOf = (flag: string): readonly string[] =>
@@ -30,17 +36,14 @@ function plan({ seeds, flags }: PlanOptions): Plan {
       ...(["chance", "hashing", "built-in"] as const).map((way) => ({ case: name, way, model: "", sample: 0 })),
       ...listOf("embedding").map((model): Setup => ({ case: name, way: "embedding", model, sample: 0 })),
     ]),
-    ...WITH_MODELS.flatMap((name) => sideBySide(name, RECORDED, name === PROMPTS ? SAMPLE.prompts : SAMPLE.others)),
+    ...WITH_MODELS.flatMap((name) => sideBySide(name, RECORDED, name.startsWith(PROMPTS) ? SAMPLE.prompts : SAMPLE.others)),
     ...listOf("model").flatMap((model, i) => sideBySide(PROMPTS, model, SAMPLE.real).slice(i === 0 ? 0 : 1)),
   ];
   return {
     configuration: { parts: PARTS, version: 1 },
     dataHash: hashOfData(),
     cells: setups.flatMap((setup) =>
-      Array.from(
-        { length: seeds },
-        (_, i): Cell => ({ id: `${Object.values(setup).join(" ")} ${i + 1}`, seed: i + 1, parameters: { ...setup } }),
-      ),
+      Array.from({ length: seeds }, (_, i): Cell => ({ id: `${nameOf(setup)} ${i + 1}`, seed: i + 1, parameters: { ...setup } })),
     ),
   };
 }
