@@ -28,9 +28,9 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
     .option("--tasks-per-minute <n>", "new tasks a minute")
     .option("--usd-per-month <usd>", "cost in a calendar month, by the prices that agents declare")
     .action(async (name: string, options) => done(await (await load()).runSpacesLimit(name, options)));
-  client(program.command("audit").description("list who did what, without texts, the newest first")).action(async (options) =>
-    done(await (await load()).runAudit(options)),
-  );
+  client(program.command("audit").description("list who did what, without texts, the newest first"))
+    .option("--all", "everything of the last year, not only the newest 200")
+    .action(async (options) => done(await (await load()).runAudit(options)));
   addDataCommands(program, client, done);
 }
 

@@ -165,9 +165,10 @@ export const AUTHORIZATION_LENGTH_MAX: number = 8 * KIB;
 /** Addresses of webhooks, and notices that wait for one that does not answer. The oldest notices are removed first. */
 export const WEBHOOKS_MAX = 16;
 export const NOTICES_KEPT = 100_000;
-/** Keys of the API, and deeds in the audit list. The oldest deeds are removed first. */
+/** Keys of the API. */
 export const ACCESS_KEYS_MAX = 10_000;
-export const DEEDS_KEPT = 10_000;
+/** Deeds stay in the audit list for at least a year. */
+export const DEEDS_KEPT_MS: number = 366 * 86_400_000;
 /** Entries of the cluster's history. */
 export const HISTORY_KEPT = 2_000;
 /** Sums of costs and errors, one for each day, space, agent and model. */

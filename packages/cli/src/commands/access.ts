@@ -128,8 +128,14 @@ const DEEDS: Readonly<Record<string, string>> = {
 
 const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [at, who, DEEDS[did] ?? did, on];
 
-export async function runAudit(flags: Flags): Promise<number> {
-  const deeds = await (await connectCluster(flags)).deeds();
+export async function runAudit(flags: Flags & { readonly all?: boolean }): Promise<number> {
+  const client = await connectCluster(flags);
+  const deeds = [...(await client.deeds())];
+  for (let oldest = deeds.at(-1); flags.all === true && oldest !== undefined; ) {
+    const earlier = await client.deeds({ before: oldest.n });
+    deeds.push(...earlier);
+    oldest = earlier.at(-1);
+  }
   if (flags.json === true) json({ deeds });
   else if (deeds.length === 0) data("nobody has done anything yet");
   else data(table(["WHEN", "WHO", "DID", "WHAT"], deeds.map(deedCells)));

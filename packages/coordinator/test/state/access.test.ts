@@ -1,5 +1,5 @@
 /** Keys, spaces with their limits, and the list of deeds, as the log builds them. */
-import type { OpenTask } from "@triad/protocol";
+import { limits, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import type { DeedRecord } from "../../src/rules/state/access-records.ts";
 import { keys } from "../../src/rules/state/keys.ts";
@@ -14,7 +14,7 @@ function inSpace(state: MemoryState, name: string, more: Partial<OpenTask> = {})
   return openTask(task, { conversation: `c-${name}@acme`, assign: [pick(state, task, 1, "alice", "w1")], ...more });
 }
 
-const deeds = (state: MemoryState): readonly DeedRecord[] => [...state.list(keys.allDeeds).values()] as DeedRecord[];
+const deeds = (state: MemoryState, space = ""): readonly DeedRecord[] => [...state.list(keys.deedsOf(space)).values()] as DeedRecord[];
 
 describe("keys", () => {
   const web = { type: "AddKey", key: "web@acme", digest: "d1", can: ["read"], lifetimeMs: 1_000, who: "owner" } as const;
@@ -93,12 +93,24 @@ describe("a space's limits", () => {
 });
 
 describe("deeds", () => {
+  it("are removed by their age alone, also from the list of their space", () => {
+    const state = ready();
+    const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
+    add("first@acme", AT);
+    add("second@beta", AT + limits.DEEDS_KEPT_MS - 1);
+    expect(deeds(state, "acme").map(({ on }) => on)).toEqual(["first@acme"]);
+    add("third@beta", AT + limits.DEEDS_KEPT_MS);
+    expect(deeds(state, "acme")).toEqual([]);
+    expect(deeds(state).map(({ on }) => on)).toEqual(["second@beta", "third@beta"]);
+  });
+
   it("name who did what, without texts, and only what took effect", () => {
     const state = ready();
-    state.one(openTask("t1"), AT);
+    const { at } = state.meta();
+    state.one(openTask("t1"), at);
     const cancel = { type: "EndTask", task: "t1", status: "cancelled", who: "anna@acme", assign: [] } as const;
-    state.one(cancel, AT + 1);
-    state.one(cancel, AT + 2);
+    state.one(cancel, at + 1);
+    state.one(cancel, at + 2);
     const all = deeds(state).map(({ who, did, on }) => [who, did, on]);
     expect(all).toEqual([
       ["owner", "RegisterTeam", expect.any(String)],

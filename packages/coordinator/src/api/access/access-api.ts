@@ -5,7 +5,6 @@ import {
   idIn,
   KEY_PREFIX,
   type KeyRequest,
-  limits,
   mintId,
   type NewKeyView,
   type SpaceLimits,
@@ -78,9 +77,8 @@ export class AccessApi {
   /** Newest first. */
   async deeds({ space }: Caller, before?: number): Promise<readonly DeedView[]> {
     await this.parts.reads.current();
-    const below = before === undefined ? undefined : keys.deed(before);
-    const all = [...this.parts.state.last(keys.allDeeds, limits.DEEDS_KEPT, below).values()] as DeedRecord[];
-    const own = all.filter(({ on }) => space === "" || spaceOf(on) === space).slice(0, DEEDS_SHOWN);
+    const below = before === undefined ? undefined : keys.deed(space, before);
+    const own = [...this.parts.state.last(keys.deedsOf(space), DEEDS_SHOWN, below).values()] as DeedRecord[];
     return own.map(({ at, ...deed }) => ({ ...deed, at: iso(at) }));
   }
 

@@ -33,5 +33,6 @@ export interface DeedRecord {
 }
 
 export interface DeedsRecord {
+  readonly first: number;
   readonly last: number;
 }

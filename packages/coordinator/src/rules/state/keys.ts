@@ -62,10 +62,10 @@ export const keys = {
   accessKeys: "access/",
   space: (name: string): string => `space/${name}`,
   spaces: "space/",
-  /** The number of the last deed, and the deeds themselves. */
+  /** The numbers of the first and the last deed, and the deeds of a space. The space "" has all. */
   deeds: "deeds",
-  deed: (n: number): string => `deed/${padded(n)}`,
-  allDeeds: "deed/",
+  deed: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
+  deedsOf: (space: string): string => `deed/${space}/`,
   history: "history",
   historyEntry: (n: number): string => `happened/${padded(n)}`,
   historyEntries: "happened/",
