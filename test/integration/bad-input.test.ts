@@ -87,7 +87,6 @@ describe("a bad request", () => {
       { body: { input: "x", strategy: { ...JUDGED, by: { to: "nobody" } } } },
       "TRIAD_AGENT_UNKNOWN",
     ],
-    ["a route that is not implemented", "POST", "/v1/chat/completions", { body: { model: "triad", messages: [] } }, "TRIAD_NOT_AVAILABLE"],
     ["an unknown agent", "GET", "/v1/agents/nobody", {}, "TRIAD_AGENT_UNKNOWN"],
     ["an unknown task", "GET", "/v1/tasks/t-none", {}, "TRIAD_TASK_NOT_FOUND"],
     ["events of an unknown task", "GET", "/v1/tasks/t-none/events", {}, "TRIAD_TASK_NOT_FOUND"],

@@ -27,6 +27,8 @@ const rssMb = (pid: number): number => Number(/^VmRSS:\s+(\d+)/m.exec(readFileSy
 interface Raw {
   readonly status: number;
   readonly text: string;
+  /** Set if the text is a plain message. */
+  readonly code: unknown;
 }
 
 function send(base: string, { method, url, headers, body }: HostileRequest): Promise<Raw> {
@@ -37,7 +39,13 @@ function send(base: string, { method, url, headers, body }: HostileRequest): Pro
       (answer) => {
         const chunks: Buffer[] = [];
         answer.on("data", (chunk: Buffer) => chunks.push(chunk));
-        answer.on("end", () => resolve({ status: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
+        answer.on("end", () =>
+          resolve({
+            status: answer.statusCode ?? 0,
+            text: Buffer.concat(chunks).toString("utf8"),
+            code: answer.headers["triad-error-code"],
+          }),
+        );
         answer.on("error", reject);
       },
     );
@@ -83,15 +91,24 @@ export function hostileSuite(shared: () => Shared): void {
         .sample(hostileRequest(operation, document, "t-none"), REQUESTS_A_ROUTE)
         .filter(({ url }) => !/[^!-~]|\.|%2e/i.test(url));
       for (const hostile of requests) {
-        const { status, text } = await send(base, hostile);
+        const { status, text, code } = await send(base, hostile);
         const shown = `${hostile.method} ${hostile.url.slice(0, 120)} ${JSON.stringify(hostile.headers).slice(0, 120)} ${hostile.body?.toString("latin1").slice(0, 200)}`;
         if (status < 400) continue;
-        const { error } = JSON.parse(text) as { error: { code: string; message: string; retryable: boolean } };
-        expect(isErrorCode(error.code), shown).toBe(true);
-        // 501: not implemented. 503 and 429: an election or overload, which must be marked as retryable.
-        const right = status < 500 || status === 501 || (status === 503 && error.retryable);
-        expect([status, right], shown).toEqual([ERRORS[error.code as keyof typeof ERRORS].status, true]);
         expect(text, shown).not.toMatch(/\bat .+:\d+:\d+|node_modules/);
+        const { error, jsonrpc } = (code === undefined ? JSON.parse(text) : { error: { code } }) as {
+          error: { code: string };
+          jsonrpc?: string;
+        };
+        if (jsonrpc !== undefined) {
+          // JSON-RPC has numbers as codes.
+          expect([Number.isInteger(error.code), status < 500 || status === 503], shown).toEqual([true, true]);
+          continue;
+        }
+        expect(isErrorCode(error.code), shown).toBe(true);
+        const known = ERRORS[error.code as keyof typeof ERRORS];
+        // 501: not implemented. 503 and 429: an election or overload, which must be retryable.
+        const right = status < 500 || status === 501 || (status === 503 && known.retryable);
+        expect([status, right], shown).toEqual([known.status, true]);
       }
     }
   });

@@ -30,13 +30,13 @@ export function aiSdkDoor(ports: DoorPorts): Door {
   };
 }
 
-/** The page shows the whole body as the error's message. */
+/** The page shows the whole body as the error's message. So the code is in a header. */
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
   const told = toldOf(error, request);
   const { status, headers } = answerOf(told);
   void reply
     .code(status)
-    .headers({ ...headers, "content-type": "text/plain; charset=utf-8" })
+    .headers({ ...headers, "content-type": "text/plain; charset=utf-8", "triad-error-code": told.code })
     .send(told.message);
 }
 
