@@ -30,6 +30,7 @@ function chosenParts(args: readonly string[]): readonly Part[] | string {
 
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {
   const results: PartResult[] = [];
+  const prepared = parts.map((part) => part.prepare?.());
   let beside: (() => Promise<PartResult>) | undefined;
   for (const [i, part] of parts.entries()) {
     const next = parts[i + 1];
@@ -39,6 +40,7 @@ async function runParts(parts: readonly Part[], root: string): Promise<readonly 
       results.push(await started());
       continue;
     }
+    await prepared[i];
     const reason = part.leftOut?.(root);
     process.stdout.write(`\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`);
     if (reason === undefined) results.push(await timed(part, root));

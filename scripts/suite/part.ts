@@ -24,6 +24,8 @@ export interface Part {
   readonly name: string;
   /** One line for --help. */
   readonly does: string;
+  /** Downloads what the part needs, while the parts before it run. */
+  readonly prepare?: () => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
   /** This part mostly waits. If the part of this name comes right before it, both run at the same time, and this one's output follows. */

@@ -8,7 +8,7 @@ import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { frameworks } from "./frameworks.ts";
 import { judges } from "./judges.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
-import { tarballs } from "./tarballs.ts";
+import { realModel, tarballs } from "./tarballs.ts";
 
 const lint: Part = {
   name: "lint",
@@ -33,7 +33,7 @@ function readJson(file: string): unknown {
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-const PAGE_TESTS = ["dashboard", "dashboard-states"].map((name) => `test/integration/${name}.test.ts`);
+const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions"].map((name) => `test/integration/${name}.test.ts`);
 
 /** Tests that need a program which neither npm nor the set-up installs. Without `files`, only some tests of a file need it, and they skip themselves. */
 const NEEDING = [
@@ -46,7 +46,6 @@ const NEEDING = [
 /** Excludes the tests whose program is missing and can't be installed, and prints a message for each. */
 async function leftOutTests(): Promise<readonly string[]> {
   const excluded: string[] = [];
-  await installMissing(NEEDING);
   for (const { files, what, ...program } of NEEDING) {
     const usedBy = [what, ...files].join(", ");
     if ((await debianPackage({ ...program, usedBy })) === undefined) excluded.push(...files.flatMap((file) => ["--exclude", file]));
@@ -68,6 +67,7 @@ function vitest(root: string, projects: readonly string[], more: readonly string
 const tests: Part = {
   name: "tests",
   does: "vitest run: properties, scenarios, simulations, integration over a real nats-server and real processes",
+  prepare: () => installMissing(NEEDING),
   run: async (root) => {
     saveCompiledCode(join(root, "packages"), process.env);
     return vitest(root, ["cores", "processes"], await leftOutTests());
@@ -127,6 +127,7 @@ export const PARTS: readonly Part[] = [
   tests,
   tarballs,
   adoption,
+  realModel,
   mutants,
   experiments,
   released,

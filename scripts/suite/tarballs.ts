@@ -268,7 +268,16 @@ async function useCommands(project: string, triad: (...args: readonly string[]) 
   }
 }
 
-async function useTarballs(root: string, outside: OutsideProject): Promise<Counts> {
+interface Installed {
+  readonly root: string;
+  readonly outside: OutsideProject;
+  readonly project: string;
+  readonly tarballs: string;
+  readonly checks: Checks;
+}
+
+async function withProject(root: string, use: (installed: Installed) => Promise<void>): Promise<Counts> {
+  using outside = new OutsideProject(root);
   const checks = new Checks();
   const tarballs = outside.path("tarballs");
   const project = outside.path("my library");
@@ -280,37 +289,44 @@ async function useTarballs(root: string, outside: OutsideProject): Promise<Count
       assert(ran.code === 0 && (JSON.parse(ran.out) as { files: readonly string[] }).files.includes(".gitignore"), "triad init", ran);
     })) &&
     (await checks.check("npm install, with the machine's own npm", () => install(outside, project)));
-  if (isThere) {
-    const model = localModel(outside, project);
-    await checkProject(outside, project, checks);
-    const task = await checkServer(outside, project, checks);
-    await checkCluster(
-      outside,
-      project,
-      "./team.ts",
-      checks,
-      async (up) => {
-        await checks.check("the cluster has the data that startTriad kept", async () => {
-          const ran = await outside.run("npx", ["triad", "tasks", "show", task], project);
-          assert(up.http.length === 3 && ran.code === 0 && ran.out.includes("a book about moths"), up.http.join(), ran);
-        });
-        await useCluster(outside, project, up, checks);
-      },
-      ["--from", KEPT],
-    );
-    await checkModel(outside, project, checks);
-    await checkLocalModel(outside, project, await model, checks);
-    await checkParts(root, outside, project, tarballs, checks);
-  }
+  if (isThere) await use({ root, outside, project, tarballs, checks });
   return checks;
+}
+
+async function useProject({ root, outside, project, tarballs, checks }: Installed): Promise<void> {
+  await checkProject(outside, project, checks);
+  const task = await checkServer(outside, project, checks);
+  await checkCluster(
+    outside,
+    project,
+    "./team.ts",
+    checks,
+    async (up) => {
+      await checks.check("the cluster has the data that startTriad kept", async () => {
+        const ran = await outside.run("npx", ["triad", "tasks", "show", task], project);
+        assert(up.http.length === 3 && ran.code === 0 && ran.out.includes("a book about moths"), up.http.join(), ran);
+      });
+      await useCluster(outside, project, up, checks);
+    },
+    ["--from", KEPT],
+  );
+  await checkModel(outside, project, checks);
+  await checkParts(root, outside, project, tarballs, checks);
 }
 
 export const tarballs: Part = {
   name: "tarballs",
   does: "packs the packages, makes and installs a project outside the checkout, and runs its team there",
   beside: "tests",
-  async run(root) {
-    using outside = new OutsideProject(root);
-    return await useTarballs(root, outside);
-  },
+  run: (root) => withProject(root, useProject),
+};
+
+export const realModel: Part = {
+  name: "local-model",
+  does: "only if named: downloads a small real model, and runs it in an installed project",
+  onRequest: true,
+  run: (root) =>
+    withProject(root, async ({ outside, project, checks }) =>
+      checkLocalModel(outside, project, await localModel(outside, project), checks),
+    ),
 };
