@@ -199,6 +199,8 @@ describe("a space", () => {
     const calls = () => owner.tasks({ space: "gamma", q: "call", status: ["waiting"] });
     await eventually("the called agent asks", async () => (await calls()).tasks.some(({ task }) => task !== called.task));
     expect((await owner.tasks({ q: "call" })).tasks.every(({ task }) => task.endsWith("@gamma"))).toBe(true);
+    // A correction would change where the texts of all spaces go.
+    expect((await send("web@gamma", "POST", `/v1/tasks/${called.task}/feedback`, { agent: "caller" })).status).toBe(403);
   });
 
   it("sees its tasks and questions live, and no sign of another space", async () => {

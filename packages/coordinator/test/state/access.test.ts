@@ -1,8 +1,9 @@
 /** Keys, spaces with their limits, and the list of deeds, as the log builds them. */
-import { limits, type OpenTask } from "@triad/protocol";
+import { limits, MEANING_DIM, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import type { DeedRecord } from "../../src/rules/state/access-records.ts";
 import { keys } from "../../src/rules/state/keys.ts";
+import { lessonsOf } from "../../src/rules/state/lessons.ts";
 import { monthOf, spaceAt } from "../../src/rules/state/spaces.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
@@ -90,6 +91,17 @@ describe("a space's limits", () => {
       expect(monthOf(from - 1)).toBe(Date.UTC(1970, month - 1, 1));
     }
   });
+});
+
+it.for([
+  { task: "t", lessons: 1 },
+  { task: "t@acme", lessons: 0 },
+])("a rating of the task $task teaches the router $lessons texts", ({ task, lessons }) => {
+  const state = ready();
+  state.one(openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }), AT);
+  state.one(finished(state, task), AT);
+  state.one({ type: "Feedback", task, quality: 1, request: "r", embedding: new Uint8Array(MEANING_DIM).fill(1) }, AT);
+  expect(lessonsOf(state, "alice").fits).toHaveLength(lessons);
 });
 
 describe("deeds", () => {

@@ -8,6 +8,7 @@ import {
   limits,
   MEANING_DIM,
   ROUTING_AGENT,
+  spaceOf,
 } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
@@ -18,6 +19,9 @@ import type { StateReader } from "./state-reader.ts";
 /** Ratings in between say nothing about the choice of the agent. */
 const GOOD_FROM = 0.7;
 const BAD_UP_TO = 0.3;
+
+/** Lessons serve all spaces. So one customer must not be able to send the texts of the others to a wrong agent. */
+const mayTeach = ({ id }: TaskRecord): boolean => spaceOf(id) === "";
 
 export function lessonsOf(tx: StateReader, agent: string): LessonsRecord {
   return (tx.get(keys.lessons(agent)) as LessonsRecord | undefined) ?? { fits: [], misfits: [] };
@@ -33,7 +37,7 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
   const { tx } = app;
   if (task.handoffs === 0 || task.requires !== null || task.firstAgent === settledBy) return;
   const text = tx.input(task.id)?.embedding ?? null;
-  if (text === null) return;
+  if (text === null || !mayTeach(task)) return;
   if (task.firstAgent === ROUTING_AGENT && tx.step(task.id, 2)?.agent === settledBy) {
     // What a model chose is a guess too.
     if (!tx.effects(task.id, 1, 0).some(({ question }) => question !== null)) return;
@@ -44,7 +48,8 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
 
 /** @param rated the step that the feedback is about */
 export function learnFromFeedback(app: Application, task: TaskRecord, rated: StepRecord, { quality, embedding }: Feedback): void {
-  if (embedding === undefined || task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
+  if (embedding === undefined || !mayTeach(task)) return;
+  if (task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
   if (quality >= GOOD_FROM) teach(app, rated.agent, embedding, "fits");
   if (quality <= BAD_UP_TO) teach(app, rated.agent, embedding, "misfits");
 }

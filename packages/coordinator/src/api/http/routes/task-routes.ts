@@ -161,6 +161,8 @@ function registerFeedback(server: FastifyInstance, commands: CommandApi, metrics
     handler: async (request) => {
       const { idempotencyKey, quality, slotRecall, ...step } = withKeyOf(request, request.body);
       const given = { ...(quality === undefined ? {} : { quality }), ...step };
+      if (given.agent !== undefined && request.caller.space !== "")
+        throw new TriadError("TRIAD_FORBIDDEN", "`agent` changes the routing of all spaces, so it needs a key without a space.");
       const isNew = await commands.feedback(taskId(request.params.id), given, idempotencyKey ?? mintId("request", randomBytes));
       if (isNew && slotRecall !== undefined) metrics.slotRecall.observe(slotRecall);
       return { ok: true as const };
