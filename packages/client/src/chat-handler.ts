@@ -5,7 +5,7 @@
  * H1: A request goes to the next coordinator only if one did not answer at all, or said that another one can. The chat's door recognises a repeated message.
  * H2: The page's own headers, such as its cookies, stay here.
  */
-import { limits } from "@triad/protocol/words";
+import { BODY_BYTES_MAX } from "@triad/protocol/words";
 import { baseUrls } from "./http-transport.ts";
 import type { Fetch } from "./transport.ts";
 
@@ -40,7 +40,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
     const { method, signal } = request;
     const body = await bodyOf(request);
-    if (body === undefined) return new Response(`The request has more than ${limits.BODY_BYTES_MAX} bytes.`, { status: 413 });
+    if (body === undefined) return new Response(`The request has more than ${BODY_BYTES_MAX} bytes.`, { status: 413 });
     signal.throwIfAborted();
     let answer: Response | undefined;
     for (const address of addresses) {
@@ -62,7 +62,7 @@ async function bodyOf({ body }: Request): Promise<{ readonly body?: ArrayBuffer 
   let bytes = 0;
   for await (const piece of body ?? []) {
     bytes += piece.length;
-    if (bytes > limits.BODY_BYTES_MAX) return undefined;
+    if (bytes > BODY_BYTES_MAX) return undefined;
     pieces.push(piece);
   }
   return bytes === 0 ? {} : { body: await new Blob(pieces).arrayBuffer() };

@@ -1,5 +1,5 @@
 /** Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all parts again, and what the reader has is skipped. */
-import { limits, type Part, TriadError } from "@triad/protocol/words";
+import { BODY_BYTES_MAX, type Part, TriadError } from "@triad/protocol/words";
 import { backOffMs } from "./back-off.ts";
 import { EMPTY_STREAMS_MAX, type EventStreamOptions, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
 import { pause } from "./pause.ts";
@@ -7,7 +7,7 @@ import type { RequestSender } from "./request-sender.ts";
 import { SseParser } from "./sse-parser.ts";
 
 /** A part may hold a whole output, and JSON writes a character with up to six. */
-const PART_LENGTH_MAX = 7 * limits.BODY_BYTES_MAX;
+const PART_LENGTH_MAX = 7 * BODY_BYTES_MAX;
 
 export async function* taskParts(
   requests: RequestSender,

@@ -117,6 +117,8 @@ export { type FactsDelta, isFactName, isFactValue, isJson, type Json } from "./j
 export { parsedJson } from "./json-beginning.ts";
 export { eachLabel, hasLabels, LABELS, type Labels, labelsOf } from "./labels.ts";
 export * as limits from "./limits.ts";
+// For the client. With `limits`, a page would load all of them.
+export { BODY_BYTES_MAX } from "./limits.ts";
 export { type LongNumber, longNumberIn, longNumberProblem } from "./long-numbers.ts";
 export type { CatchUpView, ClusterMember, ClusterMembersView, ClusterMemberView } from "./members.ts";
 export { type ModelCallWords, type ModelMessage, messageText, modelCallWords } from "./model-messages.ts";
