@@ -9,14 +9,14 @@ const ALL = ["{packages,examples,bench,research}/*/test/**/*.test.ts", "test/**/
  */
 const PROCESSES = ["**/test/cluster.test.ts", "packages/agent-worker/test/worker.test.ts", "**/test/integration/**/*.test.ts"];
 
-/** Whole experiments on their own clusters: `scripts/test experiments`. Their parts are tested with the other tests. */
-const EXPERIMENTS = ["research/experiments/test/integration/**/*.test.ts"];
+/** Experiments and scored runs, which are no part of the product: `scripts/test experiments`. */
+const EXPERIMENTS = ["research/experiments/test/**/*.test.ts", "research/solver/test/integration/**/*.test.ts"];
 
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
 /** The longest of these files, the longest first. */
-const LONGEST = ["upgrade", "members", "large", "orders", "cluster", "dashboard", "effects", "client-transports"];
+const LONGEST = ["upgrade", "members", "large", "orders", "cluster", "dashboard", "effects", "client-transports", "stored-data"];
 
 /** Starts the longest files first. Otherwise one of them might run alone at the end. */
 class LongestFirst extends BaseSequencer {
@@ -38,7 +38,14 @@ export default defineConfig({
     projects: [
       {
         test: {
-          ...{ ...timeouts, name: "cores", include: ALL, exclude: [...PROCESSES, ...MUTANTS], maxWorkers: 3, sequence: { groupOrder: 0 } },
+          ...{
+            ...timeouts,
+            name: "cores",
+            include: ALL,
+            exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
+            maxWorkers: 3,
+            sequence: { groupOrder: 0 },
+          },
           // Loads each module once per worker instead of once per file, which saves a third of the time. So tests must restore every global that they change.
           isolate: false,
         },

@@ -39,28 +39,21 @@ export async function checkModel(outside: OutsideProject, project: string, check
   await using model = await ModelServer.start(SAID);
   writeFileSync(join(project, "talk.ts"), talkTeam(`openai-compatible:${model.url}#stand-in`));
   const triad = (...args: readonly string[]): Promise<Ran> => outside.run(join(project, "node_modules", ".bin", "triad"), args, project);
-  await checkCluster(
-    outside,
-    project,
-    "./talk.ts",
-    checks,
-    async () => {
-      await checks.check("an agent whose model is one line: triad submit --stream", async () => {
-        const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--stream");
-        assert(ran.code === 0 && ran.out.includes(SAID.join("")), "triad submit --stream", ran);
-      });
-      await checks.check("the step has its tokens and cost", async () => {
-        const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--json");
-        assert(ran.code === 0, "triad submit", ran);
-        const { steps } = JSON.parse(ran.out) as { readonly steps: readonly { readonly usage?: object }[] };
-        // The simulated model reports eleven input tokens and one output token per word, each for one US dollar.
-        const words = SAID.join("").split(" ").length;
-        const wanted = { tokensIn: 11, tokensOut: words, costUsd: 11 + words };
-        assert(JSON.stringify(steps[0]?.usage) === JSON.stringify(wanted), JSON.stringify(steps[0]?.usage), ran);
-      });
-    },
-    ["--coordinators", "1"],
-  );
+  await checkCluster(outside, project, "./talk.ts", checks, async () => {
+    await checks.check("an agent whose model is one line: triad submit --stream", async () => {
+      const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--stream");
+      assert(ran.code === 0 && ran.out.includes(SAID.join("")), "triad submit --stream", ran);
+    });
+    await checks.check("the step has its tokens and cost", async () => {
+      const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--json");
+      assert(ran.code === 0, "triad submit", ran);
+      const { steps } = JSON.parse(ran.out) as { readonly steps: readonly { readonly usage?: object }[] };
+      // The simulated model reports eleven input tokens and one output token per word, each for one US dollar.
+      const words = SAID.join("").split(" ").length;
+      const wanted = { tokensIn: 11, tokensOut: words, costUsd: 11 + words };
+      assert(JSON.stringify(steps[0]?.usage) === JSON.stringify(wanted), JSON.stringify(steps[0]?.usage), ran);
+    });
+  });
 }
 
 /** The commands under "A model" in the project's README, unchanged. */

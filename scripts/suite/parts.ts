@@ -83,7 +83,7 @@ const mutants: Part = {
 
 const experiments: Part = {
   name: "experiments",
-  does: "only if named: short runs of whole experiments, each on its own cluster; takes some minutes",
+  does: "only if named: tests of the experiments, and short runs of them on their own clusters; takes some minutes",
   onRequest: true,
   run: (root) => vitest(root, ["experiments"]),
 };

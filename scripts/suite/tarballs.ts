@@ -27,9 +27,13 @@ function publicPackages(root: string): readonly PackageManifest[] {
     .filter((manifest) => manifest.private !== true);
 }
 
-/** Every export of every package: `@triad/client`, `@triad/protocol/words`, … */
+/** Every module among the exports of every package: `@triad/client`, `@triad/protocol/words`, … */
 function specifiers(root: string): string[] {
-  return publicPackages(root).flatMap(({ name, exports = {} }) => Object.keys(exports).map((path) => `${name}${path.slice(1)}`));
+  return publicPackages(root).flatMap(({ name, exports = {} }) =>
+    Object.keys(exports)
+      .filter((path) => !String(exports[path]).endsWith(".bin"))
+      .map((path) => `${name}${path.slice(1)}`),
+  );
 }
 
 /** Packs every package into `into` with its own build script. Returns false if one fails. */

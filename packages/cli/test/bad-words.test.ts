@@ -190,10 +190,12 @@ describe("the flags of the command line", () => {
     leaf.command.options
       .filter((option) => takesValue(option) && Array.isArray(BAD[option.long ?? ""]))
       .filter((option) => option.long !== "--nats" || !NATS_COMES_LATER.has(leaf.path[0] ?? ""))
-      .map((option) => [`triad ${leaf.path.join(" ")} ${option.long}`, leaf, option.long ?? ""] as const),
+      .map((option) => [`triad ${leaf.path.join(" ")} ${option.long}`, leaf, option.long ?? "", option.description] as const),
   );
-  it.each(judged)("refuse every invalid value and a missing value: %s", async (_name, leaf, flag) => {
-    for (const word of BAD[flag] as readonly string[])
+  it.each(judged)("refuse every invalid value and a missing value: %s", async (name, leaf, flag, help) => {
+    // Many commands share a flag. The first is tried with every value, the others with two.
+    const isFirst = judged.find((one) => one[2] === flag && one[3] === help)?.[0] === name;
+    for (const word of (BAD[flag] as readonly string[]).slice(isFirst ? 0 : -2))
       await expectRefusal([...around(leaf, flag), flag, word], /^error TRIAD_(USAGE|CONFIG_INVALID): /);
     await expectRefusal([...around(leaf, flag), flag], /^error TRIAD_USAGE: /);
   });

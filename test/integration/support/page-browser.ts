@@ -57,7 +57,7 @@ const rulesOf = ({ width, scheme }: Look): RunOptions =>
 
 /** Violations of accessibility rules in what the page shows, each with its place. */
 export async function violations(page: Page, look: Look = WIDE): Promise<readonly string[]> {
-  await page.evaluate(axe.source);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
   const found = await page.evaluate(async (rules) => {
     const { axe } = window as unknown as { axe: typeof import("axe-core") };
     const { violations } = await axe.run(document, { ...rules, resultTypes: ["violations"] });
