@@ -1,6 +1,7 @@
 /** Queries a cluster from outside. Each function asks once and never retries; callers poll while a cluster starts or stops. */
 import { text } from "node:stream/consumers";
 import type { ClusterMembersView, ClusterView } from "@triad/client";
+import { lightGet } from "../light-get.ts";
 
 /** A coordinator that does not answer within this time counts as not up. The caller asks again. */
 const LOOK_MS = 2_000;
@@ -10,18 +11,13 @@ interface Answer {
   readonly body: string;
 }
 
-/** Does not use `fetch`, which loads a large client first. That would take longer than all of these requests. */
 async function look(url: string, token: string | undefined): Promise<Answer | undefined> {
-  const { get } = url.startsWith("https:") ? await import("node:https") : await import("node:http");
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  return new Promise((resolve) => {
-    get(url, { headers, signal: AbortSignal.timeout(LOOK_MS) }, (response) => {
-      text(response).then(
-        (body) => resolve({ status: response.statusCode, body }),
-        () => resolve(undefined), // the connection broke in the middle of the answer
-      );
-    }).on("error", () => resolve(undefined)); // not up yet
-  });
+  try {
+    const response = await lightGet(url, token, AbortSignal.timeout(LOOK_MS));
+    return { status: response.statusCode, body: await text(response) };
+  } catch {
+    return undefined; // not up yet, or the connection broke in the middle of the answer
+  }
 }
 
 /** True if the coordinator knows a leader and has applied the leader's state. */

@@ -1,7 +1,6 @@
 /** `triad dev`: runs a team in one process while you write it. It shows what the agents do, and reloads the team file when you save it. */
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { TriadClient } from "@triad/client";
 import { TriadError, untilStopped } from "@triad/protocol/words";
 import type { Logger } from "pino";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
@@ -14,7 +13,7 @@ import { data, note, styled } from "../output.ts";
 import * as settings from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
 import { SourceWatch } from "../source-watch.ts";
-import { showTasks } from "../tasks/dev-feed.ts";
+import { feedOf, showTasks } from "../tasks/dev-feed.ts";
 import { releaseYoungGeneration } from "../young-generation.ts";
 
 export interface DevFlags {
@@ -75,14 +74,7 @@ export async function runDev(team: string | undefined, flags: DevFlags): Promise
     onFatal,
   });
   const stop = new AbortController();
-  const client = await TriadClient.connect({ url: running.url, ...(token === undefined ? {} : { token }) });
-  const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const { signal } = stop;
-  const shown = await showTasks({
-    open: () => fetch(`${running.url}/v1/events`, { headers, signal }),
-    taskOf: (task) => client.task(task, { signal }),
-    signal,
-  });
+  const shown = await showTasks(feedOf(running.url, token, stop.signal));
   releaseYoungGeneration();
   data(`${styled("green", "ready")}  ${running.url} serves the dashboard and the HTTP API`);
   note(`press Ctrl-C to stop; the data stays in ${files.dataDir}`);

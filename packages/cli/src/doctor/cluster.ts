@@ -32,8 +32,10 @@ export async function lookAt(http: string, token: string | undefined): Promise<C
       return { http, problem: `answered with status ${response.status}`, unauthorized: response.status === 401 };
     }
     const view = (await response.json()) as ClusterView;
-    const described = (await (await ask("/openapi.json")).json()) as { readonly info?: { readonly version?: string } };
-    const version = described.info?.version;
+    // Older coordinators tell their version only in the description of the API, which takes them long to write.
+    const version =
+      response.headers.get("triad-api-version") ??
+      ((await (await ask("/openapi.json")).json()) as { readonly info?: { readonly version?: string } }).info?.version;
     const dated = Date.parse(response.headers.get("date") ?? "");
     return {
       http,

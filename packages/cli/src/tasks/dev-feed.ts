@@ -1,9 +1,11 @@
 /** Shows tasks in `triad dev`: when they begin, when they ask a person, and when they end, with their steps. */
 
 import { hash } from "node:crypto";
+import { json, text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import type { TaskView } from "@triad/client";
 import { messageOf } from "@triad/protocol/words";
+import { lightGet } from "../light-get.ts";
 import { data, note, styled } from "../output.ts";
 import { taskLines } from "./dev-lines.ts";
 
@@ -18,9 +20,20 @@ const KNOWN_MAX = 10_000;
 
 export interface DevFeedOptions {
   /** Opens the cluster's event stream. */
-  readonly open: () => Promise<Response>;
+  readonly open: () => Promise<AsyncIterable<string>>;
   readonly taskOf: (id: string) => Promise<TaskView>;
   readonly signal: AbortSignal;
+}
+
+/** Reads from the coordinator at `url`. */
+export function feedOf(url: string, token: string | undefined, signal: AbortSignal): DevFeedOptions {
+  const get = async (path: string): Promise<AsyncIterable<string>> => {
+    const response = await lightGet(`${url}${path}`, token, signal);
+    if (response.statusCode !== 200) throw new Error(`GET ${path} answered ${response.statusCode}: ${await text(response)}`);
+    return response.setEncoding("utf8");
+  };
+  const taskOf = async (id: string): Promise<TaskView> => (await json(await get(`/v1/tasks/${encodeURIComponent(id)}`))) as TaskView;
+  return { open: () => get("/v1/events"), taskOf, signal };
 }
 
 interface Changed {
@@ -56,7 +69,7 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
     if (changed.length > shown.length) data(styled("dim", `${changed.length - shown.length} more tasks; the dashboard lists them`));
   };
 
-  const follow = async (first: Response): Promise<void> => {
+  const follow = async (first: AsyncIterable<string>): Promise<void> => {
     for (let answer = first; ; answer = await open()) {
       try {
         for await (const changed of changesOf(answer)) await show(changed);
@@ -72,9 +85,9 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
   return { over };
 }
 
-async function* changesOf({ body }: Response): AsyncGenerator<Changed, void, undefined> {
+async function* changesOf(stream: AsyncIterable<string>): AsyncGenerator<Changed, void, undefined> {
   let rest = "";
-  for await (const piece of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+  for await (const piece of stream) {
     const events = (rest + piece).split("\n\n");
     rest = events.pop() ?? "";
     for (const event of events) if (/^event: tasks$/m.test(event)) yield JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? "{}") as Changed;

@@ -1,4 +1,5 @@
 /** Tests what `triad dev` shows of changing tasks, with a stream that breaks off and one with too many tasks to show. */
+import { Readable } from "node:stream";
 import type { TaskView } from "@triad/client";
 import { expect, it, vi } from "vitest";
 import { showTasks } from "../../src/tasks/dev-feed.ts";
@@ -18,10 +19,10 @@ async function shown(streams: readonly string[], last: RegExp): Promise<readonly
   });
   const stop = new AbortController();
   const bodies = streams.values();
-  const open = async (): Promise<Response> => {
+  const open = async (): Promise<AsyncIterable<string>> => {
     const { value } = bodies.next();
-    if (value !== undefined) return new Response(value);
-    return new Response(new ReadableStream({ start: (control) => stop.signal.addEventListener("abort", () => control.close()) }));
+    if (value !== undefined) return Readable.from([value]);
+    return new ReadableStream<string>({ start: (control) => stop.signal.addEventListener("abort", () => control.close()) });
   };
   try {
     const { over } = await showTasks({ open, taskOf: async (task) => view(task), signal: stop.signal });

@@ -1,15 +1,14 @@
 /**
- * Serves /openapi.json: OpenAPI 3.1, generated from the same schemas that check the requests. Each schema carries its component's name (`meta({ id
+ * Writes /openapi.json: OpenAPI 3.1, generated from the same schemas that check the requests. Each schema carries its component's name (`meta({ id
  * })`) and its descriptions in zod's registry.
  */
 import swagger, { type SwaggerTransformObject } from "@fastify/swagger";
-import type { FastifyInstance } from "fastify";
+import Fastify, { type RouteOptions } from "fastify";
 import { createJsonSchemaTransform, createJsonSchemaTransformObject } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { needsOf } from "./access-check.ts";
-
-/** Version of the HTTP API, not of the package. Paths begin with its major number. */
-const API_VERSION = "1.0.0";
+import { API_VERSION } from "./api-version.ts";
+import { schemaController, serializerCompiler, validatorCompiler } from "./validation.ts";
 
 /**
  * Answers may gain fields in later versions, so their schemas must not forbid additional properties, as zod does by default. Requests forbid them
@@ -51,8 +50,11 @@ const transformObject: SwaggerTransformObject = (source) => {
 
 const transform = createJsonSchemaTransform({ schemaRegistry: z.globalRegistry, zodToJsonConfig });
 
-/** Must be called before the routes are registered. */
-export async function registerOpenApi(server: FastifyInstance, options: { readonly secured: boolean }): Promise<void> {
+export async function describeRoutes(routes: readonly RouteOptions[], options: { readonly secured: boolean }): Promise<object> {
+  // The plugin sees only routes that are registered after it. So it gets a server of its own, which never listens.
+  const server = Fastify({ schemaController, exposeHeadRoutes: false });
+  server.setValidatorCompiler(validatorCompiler);
+  server.setSerializerCompiler(serializerCompiler);
   await server.register(swagger, {
     openapi: {
       openapi: "3.1.0",
@@ -86,4 +88,7 @@ export async function registerOpenApi(server: FastifyInstance, options: { readon
     },
     transformObject,
   });
+  for (const { method, url, handler, schema = {}, config = {} } of routes) server.route({ method, url, handler, schema, config });
+  await server.ready();
+  return server.swagger();
 }

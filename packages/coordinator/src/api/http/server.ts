@@ -34,7 +34,6 @@ import {
 } from "./http-limits.ts";
 import { acceptJsonOnly } from "./json-body.ts";
 import { LargeAnswers } from "./large-answers.ts";
-import { registerOpenApi } from "./openapi.ts";
 import { originCheck } from "./origin-check.ts";
 import { quoted } from "./problems.ts";
 import { RouteTable } from "./route-table.ts";
@@ -47,6 +46,7 @@ import { type OpenDoor, registerDoorRoutes } from "./routes/door-routes.ts";
 import { registerEffectRoutes } from "./routes/effect-routes.ts";
 import { registerMemberRoutes } from "./routes/member-routes.ts";
 import { registerLiveRoute, registerObserverRoutes } from "./routes/observer-routes.ts";
+import { registerOpenApiRoute } from "./routes/openapi-route.ts";
 import { registerOperationsRoutes } from "./routes/operations-routes.ts";
 import { type PageOptions, registerPageRoutes } from "./routes/page-routes.ts";
 import { registerReportRoutes } from "./routes/report-routes.ts";
@@ -109,7 +109,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   allowOrigins(server, trusted);
   addRequestHooks(server, held, guard, trusted);
   server.register(async (scope) => {
-    await registerOpenApi(scope, { secured: guard.needsKey });
+    registerOpenApiRoute(scope, { secured: guard.needsKey });
     const large = new LargeAnswers();
     registerTaskRoutes(scope, commands, { reads, held, large, metrics });
     registerEffectRoutes(scope, commands, large);

@@ -6,6 +6,7 @@ import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import type { ReadApi } from "../../reads/reads.ts";
 import type { CommandApi } from "../../requests/commands.ts";
+import { API_VERSION } from "../api-version.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import { badRequest, type Issue } from "../problems.ts";
 import { whole } from "../shapes/parts.ts";
@@ -23,7 +24,10 @@ export function registerClusterRoutes(server: FastifyInstance, commands: Command
       summary: "Coordinators, workers and counts, as far as this coordinator knows. Works without a leader too.",
       response: { 200: jsonAnswer("The cluster.", clusterView), ...errorAnswers() },
     },
-    handler: () => Promise.resolve(reads.cluster()),
+    handler: async (_request, reply) => {
+      reply.header("triad-api-version", API_VERSION);
+      return reads.cluster();
+    },
   });
 
   routes.post("/v1/cluster/level", {

@@ -1,4 +1,4 @@
-/** Routes for an operator's tools: metrics, liveness, readiness, and the API description. */
+/** Routes for an operator's tools: metrics, liveness and readiness. */
 
 import { TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
@@ -49,6 +49,4 @@ export function registerOperationsRoutes(server: FastifyInstance, reads: ReadApi
       return { status: "ready" };
     },
   });
-
-  server.get("/openapi.json", { config: { open: true }, schema: { hide: true }, handler: async () => server.swagger() });
 }
