@@ -107,7 +107,7 @@ function threadOf(team: TeamDefinition, start: TeamStart, channel: Channel, log:
   };
   const runner = new StepRunner(team, PROCESS_CLOCK, surroundings, {
     started: (fence) => channel.send({ kind: "started", fence }),
-    ended: (fence, outcome) => channel.send({ kind: "ended", fence, outcome }),
+    ended: (fence, outcome) => channel.sendStep({ kind: "ended", fence, outcome }),
   });
   const kept = new KeptTranscripts();
   /** The body is decoded only here, because no other thread needs its content. */

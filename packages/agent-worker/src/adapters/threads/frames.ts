@@ -80,11 +80,15 @@ export type FromThread =
 /** From this many frames per loop turn, deltas are merged. The receiver handles all frames in one turn and is blocked meanwhile. */
 const MANY = 256;
 
+/** If all steps of a busy moment left together, the two threads would take turns instead of working at the same time. */
+const STEPS_TOGETHER = 32;
+
 /** One end of the connection. Frames that are sent in one loop turn leave together. */
 export class FrameChannel<Out, In> {
   private readonly port: MessagePort;
   private readonly receive: (frame: In) => void;
   private waiting: Out[] = [];
+  private waitingSteps = 0;
   private closed = false;
 
   constructor(port: MessagePort, receive: (frame: In) => void) {
@@ -108,6 +112,12 @@ export class FrameChannel<Out, In> {
     if (this.waiting.length === 1) setImmediate(() => this.flush());
   }
 
+  /** Sends the frame that begins or ends a step. */
+  sendStep(frame: Out): void {
+    this.send(frame);
+    if (++this.waitingSteps >= STEPS_TOGETHER) this.flush();
+  }
+
   /** The last waiting frame if there are many, so that text can be appended to it. Otherwise undefined: send a new frame. */
   get lastOfMany(): Out | undefined {
     return this.waiting.length < MANY ? undefined : this.waiting.at(-1);
@@ -117,6 +127,7 @@ export class FrameChannel<Out, In> {
     if (this.waiting.length === 0 || this.closed) return;
     const bytes = serialize(this.waiting);
     this.waiting = [];
+    this.waitingSteps = 0;
     const whole = bytes.byteOffset === 0 && bytes.byteLength === bytes.buffer.byteLength;
     const buffer = whole ? bytes.buffer : bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.byteLength);
     this.port.postMessage(buffer, [buffer as ArrayBuffer]);

@@ -112,7 +112,7 @@ export class ThreadSlot {
     if (this.phase.kind !== "ready" && this.phase.kind !== "starting") throw new Error("a step was sent to a thread that is down");
     const seq = ++this.lastSeq;
     this.held.set(dispatch.fence, { seq, dispatch, timeoutMs, begunAtMs: undefined });
-    this.phase.channel.send({ kind: "run", seq, dispatch });
+    this.phase.channel.sendStep({ kind: "run", seq, dispatch });
   }
 
   send(frame: ToThread): void {
