@@ -97,12 +97,13 @@ it("an upgrade of one process at a time loses no task, although a coordinator an
 });
 
 it("a downgrade to the released version works until the feature level is raised, and so does a new upgrade", async () => {
-  const majority = COORDINATORS.slice(0, 2);
+  // The first release can't tell the level of another coordinator, so all of them go back to it.
+  const majority = LEVEL === 0 ? COORDINATORS : COORDINATORS.slice(0, 2);
   await working(async () => {
     installation.install("released");
     await triad("restart", ...majority);
   });
-  expect(await levels()).toEqual([LEVEL, LEVEL, LEVEL, FEATURE_LEVEL]);
+  expect(await levels()).toEqual([LEVEL, ...COORDINATORS.map((id) => (majority.includes(id) ? LEVEL : FEATURE_LEVEL))]);
   installation.install("current");
   await triad("restart", ...majority);
 });

@@ -53,13 +53,13 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "second outcome of an effect accepted",
     file: `${STATE}/effects.ts`,
-    find: 'if (before.state !== "intended") return { outcome: "duplicate", task: command.task };',
+    find: 'if (before.state !== "intended" && !(isAsleep && before.state === "asked")) return { outcome: "duplicate", task: command.task };',
     replace: "",
   },
   {
     name: "outcome of an effect from another start accepted",
     file: `${STATE}/effects.ts`,
-    find: "if (before === undefined || before.fence !== command.fence) {",
+    find: "if (before === undefined || (before.fence !== command.fence && !isAsleep)) {",
     replace: "if (before === undefined) {",
   },
   {
