@@ -18,7 +18,8 @@ const archives = globSync("*.tar.zst", { cwd: store }).toSorted();
 const beside = resolve(root, "../shared/release");
 const isWhole = process.env["TRIAD_TEST_RELEASE"] !== undefined;
 const MORE = ["released-b9559bf-a.tar.zst", ...(isWhole ? [] : ["--only", "dev"])] as const;
-const opened = archives.filter((name) => isWhole || !existsSync(beside) || !name.includes("b9559bf"));
+/** Otherwise one archive of each release. */
+const opened = archives.filter((name) => isWhole || (name.startsWith("work-") && (!existsSync(beside) || !name.includes("b9559bf"))));
 /** By the mark of their processes. */
 const checks = new Map<string, ChildProcess>();
 
