@@ -70,7 +70,8 @@ describe("a command", () => {
     const listed = link.definitions().catch(() => "closed");
     await until(() => {
       try {
-        return lines().length > 0;
+        // The file is empty for a moment.
+        return Number(lines()[0]) > 0;
       } catch {
         return false;
       }

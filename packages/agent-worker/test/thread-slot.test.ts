@@ -105,7 +105,7 @@ describe("the slot of a thread", () => {
     const b = bench();
     b.slot.start();
     for (let fence = 1; fence <= 50; fence++) b.slot.run(itemOf(fence, "a", ""), 1_000);
-    await until(() => b.frames.length > 0, "frames");
+    await until(() => b.frames.length >= 50, "frames");
     expect(b.frames.length).toBe(50);
     expect(b.frames.map((frame) => (frame.kind === "run" ? frame.seq : 0))).toEqual(Array.from({ length: 50 }, (_, i) => i + 1));
     await b.slot.close();
