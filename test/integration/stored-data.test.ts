@@ -18,6 +18,11 @@ const archives = globSync("*.tar.zst", { cwd: store }).toSorted();
 const beside = resolve(root, "../shared/release");
 const isWhole = process.env["TRIAD_TEST_RELEASE"] !== undefined;
 const MORE = ["released-b9559bf-a.tar.zst", ...(isWhole ? [] : ["--only", "dev"])] as const;
+/**
+ * In that release, `triad dev` ignored the settings for retention. So its folders would lose their keys after a day, and their tasks after a week. The check
+ * removes variables of Triad from the environment, so each process sets them itself.
+ */
+const KEEP_ALL = "--import=data:text/javascript,process.env.TRIAD_RETENTION=process.env.TRIAD_KEY_TTL='3650d'";
 /** Otherwise one archive of each release. */
 const opened = archives.filter((name) => isWhole || (name.startsWith("work-") && (!existsSync(beside) || !name.includes("b9559bf"))));
 /** By the mark of their processes. */
@@ -41,7 +46,8 @@ async function saidOf(
 ): Promise<{ readonly said: string; readonly left: readonly number[] }> {
   const mark = randomUUID();
   const args = [join(folder, "check.ts"), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
-  const child = spawn(process.execPath, args, { env: markedEnvironment(mark), stdio: ["ignore", "pipe", "inherit"] });
+  const env = markedEnvironment(mark, folder === beside ? { NODE_OPTIONS: KEEP_ALL } : {});
+  const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   checks.set(mark, child);
   let said = "";
   for await (const text of child.stdout.setEncoding("utf8")) said += text;

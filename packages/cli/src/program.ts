@@ -103,6 +103,8 @@ function addDevCommand(program: Command, done: Done): void {
     .option("--http <port>", "port to listen on (default: the first free one from 7070 on)")
     .option("--data-dir <dir>", "folder for the data; `triad up --from` can start a cluster from it (default: .triad)")
     .option("--threads <n>", "threads for the agents (default: 1)")
+    .option("--retention <time>", "how long a task is kept after its end, such as 10m (default: 7d)")
+    .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
     .action(async (team: string | undefined, options) => {
       holdYoungGeneration();
       done(await (await import("./commands/dev.ts")).runDev(team, options));

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import type { SubmitOptions, SubmitRequest, Task, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import type { OneProcess } from "./cluster/one-process.ts";
-import { parseOrigins } from "./values.ts";
+import { parseAgeMs, parseOrigins } from "./values.ts";
 
 const LOG_LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"] as const;
 
@@ -25,6 +25,10 @@ export interface StartOptions {
   readonly origins?: readonly string[];
   /** Number of threads that run the agents. Default: 1. */
   readonly threads?: number;
+  /** How long a task is kept after its end, from "1s" to "3650d". The folder remembers it. Default: "7d". */
+  readonly retention?: string;
+  /** How long an idempotency key is kept. The folder remembers it. Default: "24h". */
+  readonly keyTtl?: string;
   /** What is logged to stderr, as lines of JSON. Default: "silent". */
   readonly log?: (typeof LOG_LEVELS)[number];
 }
@@ -81,6 +85,7 @@ export class Triad implements AsyncDisposable {
 export async function startTriad(options: StartOptions): Promise<Triad> {
   refuseSurroundings();
   const { team, folder, port, origins, threads, log } = checked(options);
+  const kept = { retentionMs: ageOf("retention", options.retention), keyTtlMs: ageOf("keyTtl", options.keyTtl) };
   const [{ ClusterFiles }, { startOneProcess }, { TriadClient: Client }, { pino }] = await Promise.all([
     import("./cluster/cluster-files.ts"),
     import("./cluster/one-process.ts"),
@@ -91,6 +96,7 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
   let started: OneProcess | undefined;
   const running = await startOneProcess({
     ...{ files: new ClusterFiles(folder), team, port, threads, trustedOrigins: origins, token: undefined, host: "127.0.0.1" },
+    ...kept,
     log: pino({ level: log }, pino.destination({ dest: 2, sync: true })),
     onFatal: (error) => {
       failure ??= error;
@@ -119,7 +125,9 @@ function refuseSurroundings(): void {
   throw new TriadError("TRIAD_NOT_AVAILABLE", `startTriad needs Node 22.18 or newer, and this is Node ${process.versions.node}. ${way}`);
 }
 
-function checked(options: StartOptions): Required<StartOptions> & { readonly team: string; readonly folder: string } {
+type Checked = Required<Omit<StartOptions, "retention" | "keyTtl">> & { readonly team: string; readonly folder: string };
+
+function checked(options: StartOptions): Checked {
   const { port = 0, origins = [], threads = 1, log = "silent" } = options;
   const team = pathOf("team", options.team);
   const folder = pathOf("folder", options.folder);
@@ -130,6 +138,13 @@ function checked(options: StartOptions): Required<StartOptions> & { readonly tea
   if (!Number.isInteger(threads) || threads < 1 || threads > 256) throw refused("threads", "a whole number from 1 to 256", threads);
   if (!LOG_LEVELS.includes(log)) throw refused("log", `one of ${LOG_LEVELS.join(", ")}`, log);
   return { team, folder, port, origins, threads, log };
+}
+
+function ageOf(name: string, given: unknown): number | undefined {
+  if (given === undefined) return undefined;
+  const parsed = typeof given === "string" ? parseAgeMs(given) : undefined;
+  if (parsed?.ok !== true) throw refused(name, 'a time from "1s" to "3650d"', given);
+  return parsed.value;
 }
 
 function pathOf(name: string, given: unknown): string {

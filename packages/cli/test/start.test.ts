@@ -26,7 +26,8 @@ function teamOf(step: string): string {
 }
 
 it("startTriad runs several teams in one process, keeps their data, and removes its listeners", async () => {
-  const before = process.eventNames().map((name) => [name, process.listenerCount(name)]);
+  const listeners = (): unknown[] => process.eventNames().flatMap((name) => process.listeners(name as "exit"));
+  const before = listeners();
   const one = await startTriad({ team: at("hello.ts"), folder: at("one") });
   const two = await startTriad({ team: pathToFileURL(at("hello.ts")), folder: pathToFileURL(at("two")) });
   const task = await one.submit({ input: "Ada" });
@@ -41,7 +42,16 @@ it("startTriad runs several teams in one process, keeps their data, and removes 
   await one.close();
   await using again = await startTriad({ team: at("hello.ts"), folder: at("one") });
   expect(await again.client.task(task.id)).toMatchObject({ status: "completed", output: "Hello, Ada" });
-  expect(process.eventNames().map((name) => [name, process.listenerCount(name)])).toEqual(before);
+  // Listeners of earlier tests may go meanwhile.
+  expect(listeners().filter((listener) => !before.includes(listener))).toEqual([]);
+});
+
+it("startTriad keeps tasks as long as `retention` says", async () => {
+  await using triad = await startTriad({ team: at("hello.ts"), folder: at("brief"), retention: "1s", keyTtl: "1s" });
+  const task = await triad.submit({ input: "Ada" });
+  await task.result();
+  const code = (): Promise<unknown> => triad.client.task(task.id).catch((error: { code?: string }) => error.code);
+  await expect.poll(code, { timeout: 30_000 }).toBe("TRIAD_TASK_NOT_FOUND");
 });
 
 it("startTriad refuses invalid options, and the folder can be used afterwards", async () => {
@@ -56,6 +66,8 @@ it("startTriad refuses invalid options, and the folder can be used afterwards", 
     { origins: "http://localhost:5173/" },
     { origins: ["*"] },
     { threads: 0 },
+    { retention: 7 },
+    { keyTtl: "forever" },
     { log: "all" },
   ])
     expect([wrong, await code({ team, folder: at("three"), ...wrong })]).toEqual([wrong, "TRIAD_BAD_REQUEST"]);

@@ -33,6 +33,9 @@ export interface OneProcessOptions {
   readonly trustedOrigins: readonly string[];
   readonly token: string | undefined;
   readonly signIn?: CoordinatorOptions["signIn"];
+  /** How long ended tasks and idempotency keys are kept. Undefined: as the folder says, else the defaults. */
+  readonly retentionMs: number | undefined;
+  readonly keyTtlMs: number | undefined;
   readonly log: Logger;
   /** Writes the steps' log lines to stderr as readable text instead of JSON. */
   readonly readableLog?: boolean;
@@ -117,7 +120,7 @@ async function startLeader(
   bus: Promise<LocalNats>,
   running: Running,
 ): Promise<string> {
-  const { files, host, token, signIn, trustedOrigins, log, onFatal } = options;
+  const { files, host, token, signIn, trustedOrigins, retentionMs, keyTtlMs, log, onFatal } = options;
   const { startCoordinator } = await import("@triad/coordinator/main");
   const { id, raftId, node, http } = selfOf(identity);
   const dataDir = files.storeFolder(id);
@@ -127,6 +130,8 @@ async function startLeader(
       ...{ id, raftId, node, dataDir, host, cluster: identity.cluster, peers: identity.coordinators },
       ...{ nats: "", port: portOf(http), trustedOrigins, signIn, bootstrap: !files.bootstrapped },
       ...(token === undefined ? {} : { token }),
+      ...(retentionMs === undefined ? {} : { retentionMs }),
+      ...(keyTtlMs === undefined ? {} : { keyTtlMs }),
     },
     { log, onFatal, onRemoved: () => undefined, bus: await bus },
   );

@@ -21,6 +21,8 @@ export interface DevFlags {
   readonly http?: string;
   readonly dataDir?: string;
   readonly threads?: string;
+  readonly retention?: string;
+  readonly keyTtl?: string;
 }
 
 const WARN = 40;
@@ -32,6 +34,8 @@ export async function runDev(team: string | undefined, flags: DevFlags): Promise
     http,
     dataDir,
     threads,
+    retention,
+    keyTtl,
     httpOrigins: trustedOrigins,
     team: named,
   } = resolveSettings(
@@ -42,6 +46,8 @@ export async function runDev(team: string | undefined, flags: DevFlags): Promise
       httpOrigins,
       dataDir: settings.dataDir,
       threads: settings.threads,
+      retention: settings.retention,
+      keyTtl: settings.keyTtl,
     },
     layers,
   );
@@ -66,6 +72,8 @@ export async function runDev(team: string | undefined, flags: DevFlags): Promise
     host,
     port: http,
     threads: threads ?? 1,
+    retentionMs: retention,
+    keyTtlMs: keyTtl,
     trustedOrigins,
     token,
     signIn: signInOptions(token),
