@@ -2,7 +2,7 @@
 import { type Body, decodeCommands, type FactsDelta, levelOfEntry, limits, TriadError } from "@triad/protocol";
 import { readLog } from "./log/disk/wal-reader.ts";
 import { compareKeys, keys } from "./rules/state/keys.ts";
-import type { StateRecord, StepRecord } from "./rules/state/records.ts";
+import type { StateRecord } from "./rules/state/records.ts";
 import { StateMachine } from "./rules/state/state-machine.ts";
 import { StateReader } from "./rules/state/state-reader.ts";
 import type { Writes } from "./rules/state/transaction.ts";
@@ -47,7 +47,6 @@ export interface ReplayedStep {
 export function replayLog(folder: string, committed: number): readonly ReplayedStep[] {
   const state = new ReplayState();
   const steps = new Map<string, ReplayedStep>();
-  const prefix = keys.steps("").slice(0, -1);
   const machine = new StateMachine(state, sha256);
   const log = readLog(folder);
   if (log.firstIndex > 1) {
@@ -64,18 +63,19 @@ export function replayLog(folder: string, committed: number): readonly ReplayedS
     const { at, commands } = decodeCommands(entry.data, 2 * limits.FRAME_BYTES_MAX);
     for (const command of commands) {
       // Applies one command at a time, so that a step committed by two commands of one entry is counted twice.
-      const { writes } = machine.rules.applyEntry(state, [command], at, sha256);
+      const { writes, events } = machine.rules.applyEntry(state, [command], at, sha256);
       state.keep(writes);
-      for (const [key, record] of writes) {
-        if (record !== undefined && key.startsWith(prefix)) note(steps, key, record as StepRecord);
-      }
+      for (const event of events)
+        if (event.kind === "taskEvent" && event.record.event === "step") note(steps, state, event.task, event.record.step);
     }
   }
   return [...steps.values()];
 }
 
-function note(steps: Map<string, ReplayedStep>, key: string, record: StepRecord): void {
-  const task = key.split("/")[1] ?? "";
-  const { n, agent, output, facts } = record;
+function note(steps: Map<string, ReplayedStep>, state: StateReader, task: string, n: number): void {
+  const record = state.step(task, n);
+  if (record === undefined) return;
+  const { agent, output, facts } = record;
+  const key = keys.step(task, n);
   steps.set(key, { task, n, agent, output, facts, commits: (steps.get(key)?.commits ?? 0) + 1 });
 }

@@ -34,7 +34,12 @@ export class MemoryState extends StateReader {
   }
 
   list(prefix: string): ReadonlyMap<string, StateRecord> {
-    return new Map([...this.records].filter(([key]) => key.startsWith(prefix)).sort(([a], [b]) => compareKeys(a, b)));
+    const found: [string, StateRecord][] = [];
+    const first = prefix.charCodeAt(0);
+    this.records.forEach((record, key) => {
+      if ((prefix === "" || key.charCodeAt(0) === first) && key.startsWith(prefix)) found.push([key, record]);
+    });
+    return new Map(found.sort(([a], [b]) => compareKeys(a, b)));
   }
 
   first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {

@@ -7,7 +7,7 @@ import type { StateEvent } from "../../src/rules/state/application.ts";
 import { applyCommand } from "../../src/rules/state/apply.ts";
 import { factsOf } from "../../src/rules/state/facts.ts";
 import { keys } from "../../src/rules/state/keys.ts";
-import type { ChunkRecord, ConversationRecord, PartialRecord, StepRecord, TaskRecord } from "../../src/rules/state/records.ts";
+import type { ChunkRecord, ConversationRecord, PartialRecord, TaskRecord } from "../../src/rules/state/records.ts";
 import { verifyChain } from "../../src/rules/transcript/transcript.ts";
 import { MemoryState, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
@@ -52,8 +52,12 @@ export function storedOutput(n: number): BodyRef {
 
 /** Each record with a stored text counts once for each of its chunks. Chunks without references have no record. */
 function checkChunks(state: MemoryState): void {
+  const tasks = [...state.list("task/").values()] as TaskRecord[];
+  const steps = tasks.flatMap(({ id, steps: count }) =>
+    Array.from({ length: count }, (_, i) => state.step(id, i + 1) ?? assert.fail("no step")),
+  );
   const texts = [
-    ...([...state.list("step/").values()] as StepRecord[]).flatMap((step) => [step.output, ...(step.members ?? []).map((m) => m.output)]),
+    ...steps.flatMap((step) => [step.output, ...(step.members ?? []).map((m) => m.output)]),
     ...([...state.list("partial/").values()] as PartialRecord[]).map(({ output }) => output),
     ...([...state.list("event/").values()] as TranscriptEvent[]).map(({ body }) => body),
   ];

@@ -14,6 +14,7 @@ import { learnRouting } from "./lessons.ts";
 import type { ConversationRecord, Member, OpenStep, PartialRecord, StepMember, StepRecord, TaskRecord } from "./records.ts";
 import { bodiesOfStep } from "./retention.ts";
 import { someNames } from "./some-names.ts";
+import { addStep } from "./step-pages.ts";
 import { endTask, membersOf } from "./task-lifecycle.ts";
 import { withRecords } from "./undo.ts";
 import { added, charged, isExhausted, paidInStep } from "./usage.ts";
@@ -59,14 +60,8 @@ export function commitStep(
     endTask(app, task, before, "failed", { error, picks: closing.picks });
     return;
   }
-  let conversation = app.append(merged, {
-    type: "step",
-    task: task.id,
-    step: task.step.n,
-    by: name,
-    ...eventText(partial.output),
-    facts: partial.facts,
-  });
+  const shown = eventText(partial.output);
+  let conversation = app.append(merged, { type: "step", task: task.id, step: task.step.n, by: name, ...shown, facts: partial.facts });
   const version = versionOfWorker(tx, member.worker);
   const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
   if (!app.rehearsal) learnCommitted(app, name, member.requires, measure, partial.quality, version);
@@ -101,7 +96,9 @@ export function commitStep(
     ...(closing.verdict === undefined ? {} : { verdict: closing.verdict }),
     ...(version === undefined ? {} : { version }),
   };
-  tx.put(keys.step(task.id, record.n), record);
+  // A rehearsal has no event for the output.
+  if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
+  else addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
   for (const body of bodiesOfStep(record)) app.retain(body);
   const told = app.tell(task, {
     event: "step",

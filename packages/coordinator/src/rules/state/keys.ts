@@ -14,25 +14,38 @@ const padded = (value: number): string => {
 
 const KEYS_KEPT = 2_048;
 
+interface KeptKey<A, B> {
+  readonly a: A;
+  readonly b: B;
+  readonly key: string;
+  before: KeptKey<A, B> | undefined;
+}
+
 /**
- * Keeps the last key of each id, for records that a step reads several times. A key that is put together again must be copied and hashed again, which takes
- * longer than the read.
+ * Keeps the last two keys of each id, for records that a step reads several times. V8 looks up a key that is put together again in its table of all strings,
+ * which takes longer than the read.
  */
 function kept<A, B>(keyOf: (id: string, a: A, b: B) => string): (id: string, a: A, b: B) => string {
-  const known = new Map<string, { a: A; b: B; key: string }>();
+  const known = new Map<string, KeptKey<A, B>>();
   return (id, a, b) => {
     const last = known.get(id);
     if (last !== undefined && last.a === a && last.b === b) return last.key;
+    const before = last?.before;
+    if (before !== undefined && before.a === a && before.b === b) return before.key;
     if (known.size >= KEYS_KEPT) known.clear();
+    if (last !== undefined) last.before = undefined;
     const key = keyOf(id, a, b);
-    known.set(id, { a, b, key });
+    known.set(id, { a, b, key, before: last });
     return key;
   };
 }
 
 type ById = (id: string) => string;
 type ByNumber = (id: string, n: number) => string;
+type ByName = (id: string, name: string) => string;
 type ByMember = (task: string, step: number, member: number) => string;
+
+const tallyOfAgent = kept((agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `);
 
 export const keys = {
   meta: "meta",
@@ -72,7 +85,7 @@ export const keys = {
   tallies: "tallies",
   /** Without a second slash, so that all of them can be listed together. */
   tally: (day: number, space: string, agent: string, model: string): string =>
-    `tally/${padded(day)} ${space} ${agent} ${model === "" ? "" : model.replaceAll("/", " ")}`,
+    `${tallyOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
   allTallies: "tally/",
   /** Absent if nobody is to be notified. */
   notices: "notices",
@@ -87,8 +100,9 @@ export const keys = {
   open: (task: string): string => `open/${task}`,
   opens: "open/",
   input: kept((id) => `input/${id}`) as ById,
-  step: kept((task, n: number) => `step/${task}/${padded(n)}`) as ByNumber,
-  steps: (task: string): string => `step/${task}/`,
+  /** One step, from before feature level 2. */
+  step: (task: string, n: number): string => `step/${task}/${padded(n)}`,
+  stepPage: kept((task, page: number) => `steps/${task}/${page}`) as ByNumber,
   partial: (task: string, step: number, member: number): string => `partial/${task}/${padded(step)}/${padded(member)}`,
   partials: (task: string, step: number): string => `partial/${task}/${padded(step)}/`,
   allPartials: (task: string): string => `partial/${task}/`,
@@ -105,11 +119,11 @@ export const keys = {
   taskEvent: (task: string, n: number): string => `tev/${task}/${padded(n)}`,
   taskEventPage: kept((task, page: number) => `tevs/${task}/${page}`) as ByNumber,
   conversation: kept((id) => `conv/${id}`) as ById,
-  fact: (conversation: string, name: string): string => `fact/${conversation}/${name}`,
+  fact: kept((conversation, name: string) => `fact/${conversation}/${name}`) as ByName,
   facts: (conversation: string): string => `fact/${conversation}/`,
-  context: (conversation: string, agent: string): string => `ctx/${conversation}/${agent}`,
+  context: kept((conversation, agent: string) => `ctx/${conversation}/${agent}`) as ByName,
   contexts: (conversation: string): string => `ctx/${conversation}/`,
-  event: (conversation: string, seq: number): string => `event/${conversation}/${padded(seq)}`,
+  event: kept((conversation, seq: number) => `event/${conversation}/${padded(seq)}`) as ByNumber,
   events: (conversation: string): string => `event/${conversation}/`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",

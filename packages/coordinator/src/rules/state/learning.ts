@@ -133,7 +133,6 @@ export function negotiateStep(
 ): { readonly conversation: ConversationRecord; readonly agreement: number } {
   const names = teamAfter(conversation, finisher);
   if (app.rehearsal) return { conversation: { ...conversation, team: names }, agreement: 0 };
-  const before = app.tx.context(conversation.id, finisher);
   const settled = evidence === null ? undefined : settledEvidence(evidence.vector, evidence.scale);
   foldProfile(app, finisher, settled);
   const all = receiver === undefined || names.includes(receiver) ? names : [...names.slice(-limits.TEAM_MEMBERS_MAX + 1), receiver];
@@ -141,7 +140,7 @@ export function negotiateStep(
   const members = all.map((name) => {
     const member = memberOf(app, conversation.id, name, negotiation.weights === "trust");
     if (name !== finisher || evidence === null) return member;
-    const current = before === undefined ? undefined : member.evidence;
+    const current = member.context === NOTHING ? undefined : member.evidence;
     return { ...member, evidence: foldEvidence(current, settled) };
   });
   const outcome = negotiate(members, finisher, receiver, { ...negotiation, alpha: team.alpha });

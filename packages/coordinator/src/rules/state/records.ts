@@ -20,7 +20,6 @@ import type {
   TeamManifest,
   TranscriptEvent,
   Usage,
-  Verdict,
   ViewReport,
 } from "@triad/protocol";
 import type { AccessKeyRecord, DeedRecord, DeedsRecord, SpaceRecord } from "./access-records.ts";
@@ -31,12 +30,14 @@ import type { NoticeRecords } from "./notice-records.ts";
 import type { ReportRecords } from "./report-records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
+import type { StepPage, StepRecord } from "./step-records.ts";
 import type { TaskEventPage, TaskEventRecord } from "./task-events.ts";
 import type { RolloutRecord, VersionAgentRecord, VersionFigures, VersionRecord } from "./version-records.ts";
 import type { WorkerRecord } from "./worker-records.ts";
 
 export type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
 export type { ScheduleRecord } from "./schedule-records.ts";
+export type { StepMember, StepRecord } from "./step-records.ts";
 export type { RolloutRecord, VersionFigures } from "./version-records.ts";
 export type { WorkerRecord } from "./worker-records.ts";
 export type { TaskEventRecord };
@@ -245,44 +246,6 @@ export interface PartialRecord {
   readonly view: ViewReport | null;
 }
 
-export interface StepMember {
-  readonly member: number;
-  readonly agent: string;
-  readonly worker: string;
-  readonly fence: number;
-  readonly weight: number;
-  readonly outcome: "won" | "agreed" | "differed" | "answered" | "failed" | "voided";
-  readonly output: Body | null;
-  /** From level 1 on; absent if it set none. */
-  readonly facts?: FactsDelta;
-}
-
-/** A committed step. Written only once. */
-export interface StepRecord {
-  readonly n: number;
-  readonly agent: string;
-  readonly worker: string;
-  readonly attempt: number;
-  readonly start: number;
-  /** The fences whose results it contains. A repeated result with one of them is a duplicate, not an error. */
-  readonly fences: readonly number[];
-  readonly outcome: "handoff" | "finish";
-  readonly output: Body;
-  readonly facts: FactsDelta;
-  readonly requires: Requirements;
-  readonly routing: RoutingDecision;
-  readonly agreement: number;
-  readonly usage: Usage;
-  readonly view: ViewReport | null;
-  readonly startedAt: number;
-  readonly finishedAt: number;
-  readonly members: readonly StepMember[] | null;
-  /** Only for an ensemble's steps, from level 1 on. */
-  readonly verdict?: Verdict;
-  /** The version of the team that ran it. From level 1 on. */
-  readonly version?: string;
-}
-
 export interface ConversationRecord {
   readonly id: string;
   readonly root: string;
@@ -351,6 +314,7 @@ export type StateRecord =
   | JournalRecord
   | FailureRecord
   | StepRecord
+  | StepPage
   | TaskEventRecord
   | TaskEventPage
   | ConversationRecord

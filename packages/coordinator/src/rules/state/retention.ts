@@ -12,6 +12,7 @@ import { forgetRequests } from "./known-requests.ts";
 import type { ConversationRecord, DueRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import { dropStaged, isStagedDue } from "./staging.ts";
 import type { StateReader } from "./state-reader.ts";
+import { removeSteps } from "./step-pages.ts";
 import { removeTaskEvents } from "./task-events.ts";
 import { isVersionDue } from "./version-choice.ts";
 
@@ -85,20 +86,21 @@ export function removePartials(app: Application, task: string): void {
 }
 
 /** The texts in a step's record, including those of its members. */
-export function bodiesOfStep(step: StepRecord): readonly (Body | null)[] {
-  return [step.output, ...(step.members ?? []).map((member) => member.output)];
+export function bodiesOfStep({
+  output = null,
+  members,
+}: {
+  readonly output?: Body | null;
+  readonly members?: StepRecord["members"];
+}): readonly (Body | null)[] {
+  return [output, ...(members ?? []).map((member) => member.output)];
 }
 
 // Numbered records are removed by their numbers. Listing them would search through everything written recently.
 
-function removeSteps(app: Application, { id, steps, events }: TaskRecord): void {
-  for (let n = 1; n <= steps; n++) {
-    const step: StepRecord | undefined = app.tx.step(id, n);
-    if (step === undefined) continue;
-    for (const body of bodiesOfStep(step)) app.release(body);
-    app.tx.remove(keys.step(id, n));
-  }
-  removeTaskEvents(app.tx, id, events);
+/** Removes the task's committed steps from `first` on. */
+export function removeStepsFrom(app: Application, { id, steps }: TaskRecord, first: number): void {
+  for (const step of removeSteps(app.tx, id, first, steps)) for (const body of bodiesOfStep(step)) app.release(body);
 }
 
 function removeEvents(app: Application, { id, events }: ConversationRecord): void {
@@ -115,7 +117,8 @@ function removeTask(app: Application, id: string): void {
   if (task === undefined) return;
   tx.remove(keys.task(id));
   tx.remove(keys.input(id));
-  removeSteps(app, task);
+  removeStepsFrom(app, task, 1);
+  removeTaskEvents(tx, id, task.events);
   removeJournals(app, task);
   forgetRequests(app, task);
   if (task.key !== null && tx.idempotency(task.key)?.task === id) {

@@ -27,6 +27,7 @@ import {
   type WorkerRecord,
 } from "./records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
+import { readStep } from "./step-pages.ts";
 import { readTaskEvent } from "./task-events.ts";
 import type { RolloutRecord, VersionAgentRecord, VersionRecord } from "./version-records.ts";
 
@@ -107,7 +108,7 @@ export abstract class StateReader implements StateSource {
     return this.get(keys.input(task)) as InputRecord | undefined;
   }
   step(task: string, n: number): StepRecord | undefined {
-    return this.get(keys.step(task, n)) as StepRecord | undefined;
+    return readStep(this, task, n);
   }
   partial(task: string, step: number, member: number): PartialRecord | undefined {
     return this.get(keys.partial(task, step, member)) as PartialRecord | undefined;

@@ -7,7 +7,7 @@ import { type Application, ok } from "./application.ts";
 import { newMember, voidOthers } from "./assignment.ts";
 import { keys } from "./keys.ts";
 import type { ConversationRecord, EffectRecord, Member, OpenStep, TaskRecord } from "./records.ts";
-import { bodiesOfStep, removePartials } from "./retention.ts";
+import { removePartials, removeStepsFrom } from "./retention.ts";
 import type { StateReader } from "./state-reader.ts";
 import { NO_USAGE, paidInStep, refunded } from "./usage.ts";
 
@@ -115,11 +115,7 @@ function begun(tx: StateReader, task: TaskRecord, n: number): OpenStep {
 /** The task goes on with step `n`, although later ones were committed. They are made again after it. */
 export function rewound(app: Application, task: TaskRecord, n: number): TaskRecord {
   if (task.steps < n) return task;
-  for (let k = n; k <= task.steps; k++) {
-    const record = app.tx.step(task.id, k);
-    for (const body of record === undefined ? [] : bodiesOfStep(record)) app.release(body);
-    app.tx.remove(keys.step(task.id, k));
-  }
+  removeStepsFrom(app, task, n);
   return { ...task, steps: n - 1, handoffs: Math.min(task.handoffs, n - 1), stepsMax: Math.max(task.stepsMax ?? 0, task.steps) };
 }
 

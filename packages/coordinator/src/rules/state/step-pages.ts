@@ -1,0 +1,71 @@
+/**
+ * Stores the committed steps of a task in pages, each step as a list without field names. A step's output and facts are stored once, in its event of the
+ * transcript, which is kept at least as long as the task. So a step adds one record to Φ. Steps from before feature level 2 keep their own records.
+ */
+import type { TranscriptEvent } from "@triad/protocol";
+import { keys } from "./keys.ts";
+import type { RareParts, StepRecord as Step, StepPage, StepRow } from "./step-records.ts";
+
+/** What this needs of a transaction. */
+interface Records {
+  get(key: string): unknown;
+  put(key: string, page: StepPage): void;
+  remove(key: string): void;
+}
+
+const PAGE_STEPS = 8;
+
+const pageKey = (task: string, n: number): string => keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
+const pageAt = (state: Pick<Records, "get">, key: string): StepPage | undefined => state.get(key) as StepPage | undefined;
+
+/** @param event the step's event in the transcript of `conversation`: its number and text */
+export function addStep(tx: Records, task: string, conversation: string, event: Pick<TranscriptEvent, "seq" | "text">, step: Step): void {
+  const { n, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, usage, view, output, members, verdict } = step;
+  const rare: RareParts | null =
+    output === event.text && members === null && verdict === undefined
+      ? null
+      : { ...(output === event.text ? {} : { output }), members, ...(verdict === undefined ? {} : { verdict }) };
+  const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
+  const { startedAt, finishedAt, version = null } = step;
+  // biome-ignore format: a line for each field would hide the list
+  const row: StepRow = [n, event.seq, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, used, view, startedAt, finishedAt, version, rare];
+  const key = pageKey(task, n);
+  const earlier = n % PAGE_STEPS === 1 ? [] : (pageAt(tx, key)?.rows ?? []);
+  tx.put(key, { conversation, rows: [...earlier, row] });
+}
+
+export function readStep(state: Pick<Records, "get">, task: string, n: number): Step | undefined {
+  const page = n < 1 ? undefined : pageAt(state, pageKey(task, n));
+  const row = page?.rows.find((one) => one[0] === n);
+  if (page === undefined || row === undefined) return state.get(keys.step(task, n)) as Step | undefined;
+  const [, seq, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, used, view, startedAt, finishedAt] = row;
+  const event = state.get(keys.event(page.conversation, seq)) as TranscriptEvent | undefined;
+  if (event === undefined) throw new Error(`step ${n} of task ${task} has no event in its transcript`);
+  const usage = { tokensIn: used[0], tokensOut: used[1], costUsd: used[2] };
+  const { text: output, facts } = event;
+  // biome-ignore format: as above
+  const step: { -readonly [K in keyof Step]: Step[K] } = { n, agent, worker, attempt, start, fences, outcome, output, facts, requires, routing, agreement, usage, view, startedAt, finishedAt, members: null };
+  if (row[15] !== null) step.version = row[15];
+  return row[16] === null ? step : { ...step, ...row[16] };
+}
+
+/** Removes the steps from `first` to `last`, which must be the task's last one. Returns what they had of outputs that may be stored in chunks. */
+export function removeSteps(tx: Records, task: string, first: number, last: number): readonly RareParts[] {
+  const removed: RareParts[] = [];
+  for (let n = first; n <= last; ) {
+    const key = pageKey(task, n);
+    const page = pageAt(tx, key);
+    const gone = page?.rows.filter((row) => row[0] >= first) ?? [];
+    for (const row of gone) removed.push(row[16] ?? {});
+    if (page?.rows.length === gone.length) tx.remove(key);
+    else if (page !== undefined) tx.put(key, { ...page, rows: page.rows.filter((row) => row[0] < first) });
+    const endOfPage = Math.min(last, Math.ceil(n / PAGE_STEPS) * PAGE_STEPS);
+    for (; n <= endOfPage; n++) {
+      const own = gone.some((row) => row[0] === n) ? undefined : (tx.get(keys.step(task, n)) as Step | undefined);
+      if (own === undefined) continue;
+      removed.push(own);
+      tx.remove(keys.step(task, n));
+    }
+  }
+  return removed;
+}

@@ -1,0 +1,69 @@
+/** Committed steps, and the pages in which they are stored. */
+import type { Body, FactsDelta, Requirements, RoutingDecision, Usage, Verdict, ViewReport } from "@triad/protocol";
+
+export interface StepMember {
+  readonly member: number;
+  readonly agent: string;
+  readonly worker: string;
+  readonly fence: number;
+  readonly weight: number;
+  readonly outcome: "won" | "agreed" | "differed" | "answered" | "failed" | "voided";
+  readonly output: Body | null;
+  /** From level 1 on; absent if it set none. */
+  readonly facts?: FactsDelta;
+}
+
+/** A committed step. It never changes. step-pages.ts stores it. */
+export interface StepRecord {
+  readonly n: number;
+  readonly agent: string;
+  readonly worker: string;
+  readonly attempt: number;
+  readonly start: number;
+  /** The fences whose results it contains. A repeated result with one of them is a duplicate, not an error. */
+  readonly fences: readonly number[];
+  readonly outcome: "handoff" | "finish";
+  readonly output: Body;
+  readonly facts: FactsDelta;
+  readonly requires: Requirements;
+  readonly routing: RoutingDecision;
+  readonly agreement: number;
+  readonly usage: Usage;
+  readonly view: ViewReport | null;
+  readonly startedAt: number;
+  readonly finishedAt: number;
+  readonly members: readonly StepMember[] | null;
+  /** Only for an ensemble's steps, from level 1 on. */
+  readonly verdict?: Verdict;
+  /** The version of the team that ran it. From level 1 on. */
+  readonly version?: string;
+}
+
+type Step = StepRecord;
+/** What most steps don't have. `output` is here if the event does not have it as its text. */
+export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict">>;
+
+export type StepRow = readonly [
+  n: number,
+  event: number,
+  agent: string,
+  worker: string,
+  attempt: number,
+  start: number,
+  fences: Step["fences"],
+  outcome: Step["outcome"],
+  requires: Step["requires"],
+  routing: Step["routing"],
+  agreement: number,
+  usage: readonly [tokensIn: number, tokensOut: number, costUsd: number],
+  view: Step["view"],
+  startedAt: number,
+  finishedAt: number,
+  version: string | null,
+  rare: RareParts | null,
+];
+
+export interface StepPage {
+  readonly conversation: string;
+  readonly rows: readonly StepRow[];
+}
