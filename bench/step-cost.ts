@@ -73,6 +73,7 @@ const messenger: Messenger = {
   connected: true,
   toWorker: (_, message) => outbox.push(message),
   forward: () => Promise.resolve({ kind: "silent" }),
+  readTask: () => Promise.resolve(undefined),
   publishDecisions: () => undefined,
   publishCommit: () => undefined,
   publishStatus: () => undefined,

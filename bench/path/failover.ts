@@ -5,7 +5,7 @@
  */
 import { randomUUID } from "node:crypto";
 import type { TestCluster } from "@triad/testkit";
-import type { Load } from "../shared/load.ts";
+import { CHAIN_HOPS, Load } from "../shared/load.ts";
 import { median, quantile } from "../shared/statistics.ts";
 
 export interface Failover {
@@ -21,14 +21,27 @@ const PROBE_MS = 10;
 /** Without a commit for this long, the failover has failed. */
 const COMMIT_MS_MAX = 60_000;
 
-export async function measureFailover(cluster: TestCluster, load: Load, kills: number, say: (text: string) => void): Promise<Failover> {
+/** Time for the followers to begin to store checkpoints. The kill comes up to a second later, so that it meets backlogs of any length. */
+const BUSY_MS = 5_000;
+
+/** @param conversations kept busy meanwhile, by clients of the followers */
+export async function measureFailover(
+  cluster: TestCluster,
+  kills: number,
+  conversations: number,
+  say: (text: string) => void,
+): Promise<Failover> {
   const samplesMs: number[] = [];
   for (let n = 1; n <= kills; n++) {
     const view = await cluster.steady();
     const survivors = view.coordinators.filter(({ id }) => id !== view.leader).map(({ http }) => http);
-    await load.submit(1, { url: survivors[0] as string });
+    using load = new Load(survivors);
+    await load.submit(1);
+    const busy = load.keepBusy(conversations, CHAIN_HOPS);
+    await busy.orAfter(BUSY_MS + (1_000 * n) / kills); // Returns at once if there are no conversations.
     await cluster.killLeader();
     samplesMs.push(await nextCommitMs(load, survivors));
+    await busy.stop();
     say(`kill ${n} of ${kills}: ${(samplesMs.at(-1) ?? 0).toFixed(0)} ms`);
   }
   return { kills, medianMs: median(samplesMs), p90Ms: quantile(samplesMs, 0.9), maxMs: quantile(samplesMs, 1), samplesMs };

@@ -1,12 +1,14 @@
 /** Formats the results as tables, and compares some of them with targets. */
+import type { Failover } from "./failover.ts";
 import type { Floor } from "./floors.ts";
 import type { Peer } from "./peer.ts";
 import type { PathResults } from "./run.ts";
+import { type Throughput, WIDEST } from "./throughput.ts";
 
 /** The targets on the machine that docs/performance.md describes. */
 const TARGETS = { commitMs: 1.2, hopMs: 2.5, stepsPerSecond: 3_000, hopRatio: 1.1 } as const;
 
-const WIDEST = 128;
+const WATCHED = ", with a dashboard and Prometheus";
 
 export function renderReport(results: PathResults): string {
   const { machine, command, wallSeconds } = results;
@@ -20,7 +22,7 @@ export function renderReport(results: PathResults): string {
   return `${[head.join("\n"), ...parts].join("\n\n")}\n`;
 }
 
-function mainTable({ floors, commit, handOff, throughput, failover }: PathResults): string {
+function mainTable({ floors, commit, handOff, throughput, watched, failover, busyFailover }: PathResults): string {
   const widest = throughput.find(({ conversations }) => conversations === WIDEST);
   const floor = (one: Floor): string => `p50 ${number(one.p50Ms)} · p99 ${number(one.p99Ms)}`;
   const rows = [
@@ -48,27 +50,27 @@ function mainTable({ floors, commit, handOff, throughput, failover }: PathResult
       atMost(handOff.p50Ms, TARGETS.hopMs, "p50"),
     ],
     ["hop 200 ÷ hop 2 (medians of 10 hops each)", number(handOff.hop200OverHop2), atMost(handOff.hop200OverHop2, TARGETS.hopRatio)],
-    ...throughput.map((one) => [
-      `steps/s, ${one.conversations} conversation${one.conversations === 1 ? "" : "s"} (median of ${one.windows.length})`,
+    ...[...throughput, watched].map((one) => [
+      `steps/s, ${one.conversations} conversation${one.conversations === 1 ? "" : "s"}${one === watched ? WATCHED : ""} (median of ${one.windows.length})`,
       `${whole(one.stepsPerSecond)} · hop p50 ${number(one.hopP50Ms)} p99 ${number(one.hopP99Ms)} ms · ${number(one.commandsPerEntry)} commands per entry${one.elections === 0 ? "" : ` · ${one.elections} elections`}`,
       one === widest ? atLeast(one.stepsPerSecond, TARGETS.stepsPerSecond) : "",
     ]),
-    [
-      "from kill -9 of the leader to the next commit, ms",
-      failover === null
-        ? "not measured"
-        : `median ${whole(failover.medianMs)} · p90 ${whole(failover.p90Ms)} · max ${whole(failover.maxMs)} (${failover.kills} kills)`,
-      "",
-    ],
+    ["from kill -9 of the leader to the next commit, ms", failoverText(failover), ""],
+    [`  with ${WIDEST} conversations`, failoverText(busyFailover), ""],
   ];
   return table(["figure", "measured", "target"], rows);
 }
 
-function cpuTable({ throughput }: PathResults): string {
+function failoverText(failover: Failover | null): string {
+  if (failover === null) return "not measured";
+  return `median ${whole(failover.medianMs)} · p90 ${whole(failover.p90Ms)} · max ${whole(failover.maxMs)} (${failover.kills} kills)`;
+}
+
+function cpuTable({ throughput, watched }: PathResults): string {
   const names = Object.keys(throughput[0]?.cpuUsPerStep ?? {});
-  const rows = throughput.map(({ conversations, cpuUsPerStep }) => {
-    const cells = names.map((name) => cpuUsPerStep[name] ?? Number.NaN);
-    return [String(conversations), ...cells.map(whole), whole(cells.reduce((a, b) => a + b, 0))];
+  const rows = [...throughput, watched].map((one: Throughput) => {
+    const cells = names.map((name) => one.cpuUsPerStep[name] ?? Number.NaN);
+    return [`${one.conversations}${one === watched ? WATCHED : ""}`, ...cells.map(whole), whole(cells.reduce((a, b) => a + b, 0))];
   });
   return table(["CPU µs per step, by conversations", ...names, "all"], rows);
 }

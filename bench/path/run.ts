@@ -11,7 +11,8 @@ import { type Floor, flushFloor, natsFloor } from "./floors.ts";
 import { type HandOff, measureHandOff } from "./hand-off.ts";
 import type { PathOptions } from "./options.ts";
 import { measurePeers, type Peers } from "./peers.ts";
-import { measureThroughput, type Throughput, WIDTHS } from "./throughput.ts";
+import { measureThroughput, type Throughput, WIDEST, WIDTHS } from "./throughput.ts";
+import { whileWatched } from "./watchers.ts";
 
 export interface PathResults {
   readonly command: string;
@@ -21,7 +22,10 @@ export interface PathResults {
   readonly commit: Commit;
   readonly handOff: HandOff;
   readonly throughput: readonly Throughput[];
+  /** The widest load again, with a dashboard at one follower and Prometheus at all coordinators. */
+  readonly watched: Throughput;
   readonly failover: Failover | null;
+  readonly busyFailover: Failover | null;
   readonly peers: Peers | null;
   readonly wallSeconds: number;
 }
@@ -44,7 +48,7 @@ export async function runPath(options: PathOptions, command: string, say: (text:
   return { command, machine, floors: { nats, flush }, ...cluster, peers, wallSeconds };
 }
 
-type ClusterResults = Pick<PathResults, "rssIdleMib" | "commit" | "handOff" | "throughput" | "failover">;
+type ClusterResults = Pick<PathResults, "rssIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover">;
 
 async function measureCluster({ amounts, failover }: PathOptions, say: (text: string) => void): Promise<ClusterResults> {
   say("starting the cluster");
@@ -63,9 +67,16 @@ async function measureCluster({ amounts, failover }: PathOptions, say: (text: st
     say(`steps/s with ${width} conversations`);
     throughput.push(await measureThroughput(load, leader, processes, width, amounts));
   }
-  const failed = failover ? await measureFailover(cluster, load, amounts.kills, (text) => say(`failover: ${text}`)) : null;
+  say(`steps/s with ${WIDEST} conversations, a dashboard and Prometheus`);
+  const follower = view.coordinators.find(({ id }) => id !== view.leader)?.http ?? "";
+  const watched = await whileWatched(follower, cluster.info.http, () => measureThroughput(load, leader, processes, WIDEST, amounts));
+  const kill = (kills: number, conversations: number): Promise<Failover> | null =>
+    failover
+      ? measureFailover(cluster, kills, conversations, (text) => say(`failover with ${conversations} conversations: ${text}`))
+      : null;
+  const failovers = { failover: await kill(amounts.kills, 0), busyFailover: await kill(amounts.kills / 2, WIDEST) };
   say("stopping the cluster");
-  return { rssIdleMib, commit, handOff, throughput, failover: failed };
+  return { rssIdleMib, commit, handOff, throughput, watched, ...failovers };
 }
 
 /** Names the processes by their current roles. The roles stay the same until the first kill. */

@@ -26,8 +26,9 @@ export interface Throughput {
   readonly rssMib: Readonly<Record<string, number>>;
 }
 
-/** Concurrent conversations. More than the last would only share the same processors. */
-export const WIDTHS: readonly number[] = [1, 16, 128];
+/** Concurrent conversations. More than these would only share the same processors. */
+export const WIDEST = 128;
+export const WIDTHS: readonly number[] = [1, 16, WIDEST];
 
 /** Values that were read at one moment. */
 interface Reading {

@@ -142,6 +142,25 @@ function read(from: Reader, depth: number): Canonical {
   }
 }
 
+/** Reads the first `headLength` values and the keys of what `encodeCanonicalPairs` wrote. The values of the pairs are skipped. Throws {@link CanonicalError}. */
+export function decodeCanonicalKeys(
+  { bytes, ends }: { readonly bytes: Uint8Array; readonly ends: readonly number[] },
+  headLength: number,
+): { readonly head: readonly Canonical[]; readonly keys: readonly string[] } {
+  const from = new Reader(bytes);
+  const head = Array.from({ length: headLength }, () => read(from, 0));
+  const keys: string[] = [];
+  for (let i = 0; i < ends.length; i += 2) {
+    const key = read(from, 0);
+    const end = ends[i + 1] ?? 0;
+    if (typeof key !== "string" || from.at !== ends[i] || !(end > from.at)) throw new CanonicalError("not a key and a value");
+    keys.push(key);
+    from.at = end;
+  }
+  if (from.at !== bytes.length) throw new CanonicalError("bytes are left over");
+  return { head, keys };
+}
+
 /** Decodes canonical bytes. All of `bytes` must be used. Throws {@link CanonicalError}. */
 export function decodeCanonical(bytes: Uint8Array): Canonical {
   const from = new Reader(bytes);

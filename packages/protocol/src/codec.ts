@@ -116,18 +116,30 @@ export function decodeDispatchBody(bytes: Uint8Array): DispatchBody {
   return parsed.data;
 }
 
-/** Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws for a time that no coordinator could read back. */
-export function encodeCommands(at: number, commands: readonly Command[]): Uint8Array {
+/**
+ * Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws for a time that no coordinator could read back.
+ * @param isRoutine marks an entry that a follower need not apply at once. From feature level 2 on
+ */
+export function encodeCommands(at: number, commands: readonly Command[], isRoutine = false): Uint8Array {
   if (!isLogTime(at)) throw invalid("bad log time");
-  return packr.pack([ENVELOPE_VERSION, at, commands]);
+  return packr.pack([isRoutine ? ROUTINE : ENVELOPE_VERSION, at, commands]);
 }
+
+/** Stands in the place of the version. */
+const ROUTINE = 2;
+/** How msgpack begins a list of three. */
+const THREE_ITEMS = 0x93;
+
+/** Reads the mark of {@link encodeCommands} without decoding the entry. */
+export const isRoutineEntry = (bytes: Uint8Array): boolean => bytes[0] === THREE_ITEMS && bytes[1] === ROUTINE;
 
 const isLogTime = (at: unknown): at is number => typeof at === "number" && Number.isSafeInteger(at) && at >= 0;
 
 /** Decodes the batch of a log entry. `bytesMax` is the entry's own limit. Throws TRIAD_FRAME_INVALID. */
 export function decodeCommands(bytes: Uint8Array, bytesMax: number): { readonly at: number; readonly commands: readonly Command[] } {
   const parts = unpackChecked(bytes, bytesMax);
-  if (!Array.isArray(parts) || parts.length !== 3 || parts[0] !== ENVELOPE_VERSION) throw invalid("not a batch of commands");
+  if (!Array.isArray(parts) || parts.length !== 3 || (parts[0] !== ENVELOPE_VERSION && parts[0] !== ROUTINE))
+    throw invalid("not a batch of commands");
   const [, at, list] = parts as unknown[];
   if (!isLogTime(at)) throw invalid("bad log time");
   if (!Array.isArray(list) || list.length > ENTRY_COMMANDS_MAX) throw invalid("bad batch");

@@ -10,7 +10,7 @@ export {
   encodeCanonicalPairs,
 } from "./canonical.ts";
 export { canonicalFacts } from "./canonical-facts.ts";
-export { decodeCanonical } from "./canonical-reader.ts";
+export { decodeCanonical, decodeCanonicalKeys } from "./canonical-reader.ts";
 export { type Choice, choiceOf } from "./choice.ts";
 export {
   checkCommand,
@@ -24,6 +24,7 @@ export {
   encodeDispatchBody,
   encodeMessage,
   frameFor,
+  isRoutineEntry,
 } from "./codec.ts";
 export type {
   AddSchedule,
@@ -103,7 +104,9 @@ export type {
   ProposeReply,
   ProposeRequest,
   ReadReply,
+  ReadTask,
   ReadTranscript,
+  TaskReply,
 } from "./messages.ts";
 export type { GateReply, GateRequest, ModelLimits, ModelLineView } from "./model-gate.ts";
 export type { NoticesSent, SetNoticeAddresses } from "./notices.ts";

@@ -166,6 +166,8 @@ const status = z.object({
   /** Index and state hash of the last checkpoint, for comparison. */
   checkIndex: whole,
   checkHash: text(64),
+  /** This follower stores the leader's checkpoints instead of computing them. */
+  stores: optional(z.literal(true)),
   /** Absent in the first release, which supports only level 0. */
   levels: optional(levels),
   /** Models for which calls are waiting. Sent by the leader, which decides when they may begin. */
@@ -195,6 +197,15 @@ export interface ReadTranscript extends Shape<typeof readTranscript> {}
 
 const transcript = z.object({ kind: z.literal("transcript"), events: list(eventSchema, 4096) });
 export type ReadReply = Shape<typeof transcript> | Shape<typeof refused>;
+
+/** With `waitMs`, the leader answers when the task has ended, at the latest after that time. From feature level 2 on. */
+const readTask = z.object({ kind: z.literal("readTask"), task: id, waitMs: whole });
+/** A follower that stores checkpoints asks the leader for a task. */
+export interface ReadTask extends Shape<typeof readTask> {}
+
+/** `view` is the task as JSON. It is absent if the request has waited, and the task has not ended. */
+const taskRead = z.object({ kind: z.literal("task"), view: optional(bytesMax(limits.FRAME_BYTES_MAX)) });
+export type TaskReply = Shape<typeof taskRead> | Shape<typeof refused>;
 
 /** `hash` is the SHA-256 of the bytes. The receiver checks it. */
 const chunk = { hash: hashSchema, bytes: bytesMax(limits.CHUNK_BYTES_MAX) };
@@ -291,6 +302,8 @@ export const messageSchema = z.discriminatedUnion("kind", [
   discovered,
   readTranscript,
   transcript,
+  readTask,
+  taskRead,
   chunkPut,
   chunkGet,
   chunkStored,

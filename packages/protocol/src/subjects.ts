@@ -26,12 +26,16 @@ export interface Subjects {
   raftAll(node: string): string;
   propose(node: string): string;
   read(node: string): string;
+  /** Requests of other coordinators for tasks. */
+  task(node: string): string;
   chunk(node: string): string;
   /** Requests of the client API, and how much of their answers has been read. */
   api(node: string): string;
   status(node: string): string;
   statusAll(): string;
   commit(group: number): string;
+  /** The leader's checkpoints, for followers that store them. */
+  checkpoint(group: number): string;
   decision(): string;
   inbox(worker: string): string;
   heartbeat(worker: string): string;
@@ -46,11 +50,13 @@ export function subjectsOf(cluster: string): Subjects {
     raftAll: (node) => `${root}.raft.${token(node)}.*`,
     propose: (node) => `${root}.coordinator.${token(node)}.propose`,
     read: (node) => `${root}.coordinator.${token(node)}.read`,
+    task: (node) => `${root}.coordinator.${token(node)}.task`,
     chunk: (node) => `${root}.coordinator.${token(node)}.chunk`,
     api: (node) => `${root}.coordinator.${token(node)}.api`,
     status: (node) => `${root}.coordinator.${token(node)}.status`,
     statusAll: () => `${root}.coordinator.*.status`,
     commit: (group) => `${root}.commit.${group}`,
+    checkpoint: (group) => `${root}.checkpoint.${group}`,
     decision: () => `${root}.route.decision`,
     inbox: (worker) => `${root}.worker.${token(worker)}.inbox`,
     heartbeat: (worker) => `${root}.worker.${token(worker)}.heartbeat`,
@@ -61,10 +67,10 @@ export function subjectsOf(cluster: string): Subjects {
 
 export type ParsedSubject =
   | { readonly kind: "raft"; readonly cluster: string; readonly node: string; readonly lane: RaftLane }
-  | { readonly kind: "propose" | "read" | "chunk" | "api" | "status"; readonly cluster: string; readonly node: string }
+  | { readonly kind: "propose" | "read" | "task" | "chunk" | "api" | "status"; readonly cluster: string; readonly node: string }
   | { readonly kind: "inbox" | "heartbeat"; readonly cluster: string; readonly worker: string }
   | { readonly kind: "taskEvents"; readonly cluster: string; readonly task: string }
-  | { readonly kind: "commit"; readonly cluster: string; readonly group: number }
+  | { readonly kind: "commit" | "checkpoint"; readonly cluster: string; readonly group: number }
   | { readonly kind: "decision"; readonly cluster: string }
   | { readonly kind: "discover" };
 
@@ -74,8 +80,8 @@ export function parseSubject(subject: string): ParsedSubject | undefined {
   const [root, cluster, area, name, leaf, ...rest] = subject.split(".");
   if (root !== "triad" || !cluster || !isToken(cluster) || !area || !name || rest.length > 0) return undefined;
   if (area === "route") return name === "decision" && leaf === undefined ? { kind: "decision", cluster } : undefined;
-  if (area === "commit")
-    return leaf === undefined && /^(?:0|[1-9]\d{0,8})$/.test(name) ? { kind: "commit", cluster, group: Number(name) } : undefined;
+  if (area === "commit" || area === "checkpoint")
+    return leaf === undefined && /^(?:0|[1-9]\d{0,8})$/.test(name) ? { kind: area, cluster, group: Number(name) } : undefined;
   if (area === "task") return leaf === "events" && isTaskPart(name) ? { kind: "taskEvents", cluster, task: name } : undefined;
   if (!isToken(name)) return undefined;
   if (area === "raft") {
@@ -84,7 +90,7 @@ export function parseSubject(subject: string): ParsedSubject | undefined {
       : undefined;
   }
   if (area === "coordinator") {
-    const known = leaf === "propose" || leaf === "read" || leaf === "chunk" || leaf === "api" || leaf === "status";
+    const known = leaf === "propose" || leaf === "read" || leaf === "task" || leaf === "chunk" || leaf === "api" || leaf === "status";
     return known ? { kind: leaf, cluster, node: name } : undefined;
   }
   if (area === "worker") return leaf === "inbox" || leaf === "heartbeat" ? { kind: leaf, cluster, worker: name } : undefined;

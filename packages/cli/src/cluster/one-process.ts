@@ -34,8 +34,8 @@ export interface OneProcessOptions {
   readonly token: string | undefined;
   readonly signIn?: CoordinatorOptions["signIn"];
   /** How long ended tasks and idempotency keys are kept. Undefined: as the folder says, else the defaults. */
-  readonly retentionMs: number | undefined;
-  readonly keyTtlMs: number | undefined;
+  readonly retentionMs?: number | undefined;
+  readonly keyTtlMs?: number | undefined;
   readonly log: Logger;
   /** Writes the steps' log lines to stderr as readable text instead of JSON. */
   readonly readableLog?: boolean;

@@ -16,6 +16,7 @@ import {
 import type { Clock, Messenger } from "../ports.ts";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
+import { keys } from "../rules/state/keys.ts";
 import type { AgentRecord, Budget, ConversationRecord, Member, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 import { factsByAge } from "./facts-by-age.ts";
@@ -213,10 +214,8 @@ export class Dispatcher {
     });
     const { id } = task;
     const { attempt, start, alone } = member;
-    return {
-      ...{ no, fence, task: id, step: held.step, member: held.member, attempt, start, alone },
-      ...{ conversation: conversation.id, agent: held.agent, body },
-    };
+    const { step, agent } = held;
+    return { no, fence, task: id, step, member: held.member, attempt, start, alone, conversation: conversation.id, agent, body };
   }
 
   /**
@@ -231,7 +230,7 @@ export class Dispatcher {
     member: Member,
     { id, events: total, factBytes }: ConversationRecord,
   ): Pick<DispatchBody, "since" | "facts" | "events"> {
-    const actor = `${held.agent}\n${id}`;
+    const actor = keys.context(id, held.agent);
     const since = member.alone || this.sent.has(fence) ? 0 : this.transcripts.since(worker, held.token, actor);
     const news = since > 0 && since <= total ? eventsSince(tx, id, since, total) : undefined;
     const events = news ?? lastEvents(tx, id, total, limits.DISPATCH_EVENTS_MAX);

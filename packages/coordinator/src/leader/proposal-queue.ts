@@ -61,6 +61,8 @@ export interface ProposalQueuePorts {
   /** Whether this coordinator leads and has applied an entry of its own term. */
   readonly leads: () => boolean;
   readonly appliedIndex: () => number;
+  /** Whether followers may defer an entry with this command. */
+  readonly isRoutine: (command: Command) => boolean;
   /** The log time to keep until the leader's settings are in the log, else undefined. */
   readonly heldLogTime: () => number | undefined;
 }
@@ -142,10 +144,8 @@ export class ProposalQueue {
   private append(items: readonly Planned[], nowMs: number): void {
     if (items.length === 0) return;
     const at = this.logTime(nowMs);
-    const data = encodeCommands(
-      at,
-      items.map((item) => item.planned),
-    );
+    const commands = items.map((item) => item.planned);
+    const data = encodeCommands(at, commands, commands.every(this.ports.isRoutine));
     if (data.length > limits.ENTRY_BYTES_MAX && items.length > 1) {
       const half = items.length >> 1;
       this.append(items.slice(0, half), nowMs);

@@ -4,8 +4,8 @@
  */
 
 import type { ServiceMetrics } from "../ports.ts";
-import type { StateEvent } from "../rules/state/application.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
+import type { EventSummary } from "./event-summaries.ts";
 
 export interface StateMetricsPorts {
   readonly state: StateReader;
@@ -28,34 +28,34 @@ export class StateMetrics {
     this.ports.metrics.applied(index);
   }
 
-  applied(index: number, events: readonly StateEvent[], replayed: boolean): void {
+  applied(index: number, summaries: readonly EventSummary[], replayed: boolean): void {
     this.ports.metrics.applied(index);
-    if (events.some(({ kind }) => kind === "team")) this.team();
-    if (!replayed) for (const event of events) this.count(event);
+    if (summaries.some((summary) => summary[0] === "team")) this.team();
+    if (!replayed) for (const summary of summaries) this.count(summary);
     this.running();
   }
 
-  private count(event: StateEvent): void {
+  private count(summary: EventSummary): void {
     const { metrics } = this.ports;
-    switch (event.kind) {
+    switch (summary[0]) {
       case "routed":
-        metrics.routed(event.pick.agent, event.pick.routing.reason);
+        metrics.routed(summary[1], summary[2]);
         break;
       case "attempt":
-        if (event.outcome === "fenced") metrics.fencedWrite();
-        metrics.attempt(event.agent, event.outcome, event.serviceMs);
+        if (summary[2] === "fenced") metrics.fencedWrite();
+        metrics.attempt(summary[1], summary[2], summary[3]);
         break;
       case "handoff":
         metrics.handoff();
         break;
       case "journal":
-        metrics.effect(event.outcome);
+        metrics.effect(summary[1]);
         break;
       case "taskEnded":
-        metrics.taskEnded(event.status);
+        metrics.taskEnded(summary[2]);
         break;
       case "negotiated":
-        metrics.negotiated(event.agreement, event.rejected, event.secantSquare);
+        metrics.negotiated(summary[1], summary[2], summary[3]);
         break;
       default:
     }

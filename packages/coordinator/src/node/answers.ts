@@ -53,7 +53,8 @@ export function createObserver(parts: Parts, replica: Replica, knowledge: Cluste
     clock,
     cluster: () => knowledge.view(),
     health: () => knowledge.health(),
-    onApplied: (listener) => replica.onApplied(listener),
+    onAdvanced: (listener) => replica.onAdvanced(listener),
+    follow: () => replica.onApplied(() => undefined),
     waiting: ({ worker, person }) => {
       metrics.tasksWaiting.set({ for: "worker" }, worker);
       metrics.tasksWaiting.set({ for: "person" }, person);

@@ -1,4 +1,5 @@
 /** Creates the replica and its Raft driver. */
+import { subjectsOf, TriadError } from "@triad/protocol";
 import { serviceMetrics } from "../api/metrics/service-metrics.ts";
 import { type CoordinatorOptions, ELECTION_TICKS, HEARTBEAT_TICKS, TICK_MS } from "../config.ts";
 import { ClusterTime } from "../leader/cluster-status/cluster-time.ts";
@@ -7,6 +8,7 @@ import type { MemberDirectory } from "../leader/members/member-directory.ts";
 import { Replica } from "../leader/replica.ts";
 import type { RaftBus, RaftDriverCallbacks, SoftStateReport } from "../log/driver/ports.ts";
 import { RaftDriver } from "../log/driver/raft-driver.ts";
+import { natsCheckpointBus } from "../nats/checkpoint-bus.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
 import type { ConfigRecord } from "../rules/state/records.ts";
 import { sha256 } from "../sha256.ts";
@@ -25,8 +27,13 @@ export function createClusterTime({ clock, metrics, log }: Parts, directory: Mem
   );
 }
 
-export function createReplica(parts: Parts, messenger: NatsMessenger, directory: MemberDirectory, time: ClusterTime): Replica {
+export function createReplica(
+  parts: Parts,
+  { messenger, directory, time }: { readonly messenger: NatsMessenger; readonly directory: MemberDirectory; readonly time: ClusterTime },
+  { TRIAD_APPLY_ALL: appliesAll = "" }: Readonly<Record<string, string | undefined>>,
+): Replica {
   const { options, log, clock, metrics, store } = parts;
+  if (!["", "0", "1"].includes(appliesAll)) throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_APPLY_ALL must be 1 or 0.");
   return new Replica({
     ...{ self: options.id, state: store, messenger },
     nameOf: (raftId) => directory.nameOf(raftId),
@@ -37,6 +44,8 @@ export function createReplica(parts: Parts, messenger: NatsMessenger, directory:
     warn: (message, details) => log.warn(details, message),
     replayedTo: parts.dataDir.log.lastIndex(),
     wanted: wantedOf(options),
+    checkpointBus: natsCheckpointBus(parts.snapshotLink, subjectsOf(options.cluster), clock, () => metrics.framesDropped.inc("invalid")),
+    appliesAll: appliesAll === "1",
     membersChanged: () => directory.refresh(),
   });
 }

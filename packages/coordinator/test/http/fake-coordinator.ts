@@ -208,6 +208,17 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return this.#find(id);
   }
 
+  currentTask(id: string): Promise<TaskView> {
+    return this.task(id);
+  }
+
+  /** How often a request has made the coordinator apply its backlog. */
+  catchUps = 0;
+
+  async catchUp(): Promise<void> {
+    this.catchUps++;
+  }
+
   async taskWhenEnded(id: string, waitMs: number, signal: AbortSignal): Promise<TaskView> {
     this.#called("taskWhenEnded", id, waitMs);
     const { task } = this.#find(id);

@@ -31,6 +31,7 @@ function feedOf() {
       timers.push(run);
       return () => undefined;
     },
+    follow: () => () => undefined,
     rowOf: (task) => {
       asked.push(task);
       return row(task);

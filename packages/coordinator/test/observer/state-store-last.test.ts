@@ -37,7 +37,7 @@ it("last() and peek() agree with list() and get()", async () => {
         const smaller = all.filter(([key]) => key < border);
         expect([...store.last(keys.dues("task"), limit)]).toEqual(all.toReversed().slice(0, limit));
         expect([...store.last(keys.dues("task"), limit, border)]).toEqual(smaller.toReversed().slice(0, limit));
-        for (const { at, id } of moves) expect(store.peek(keys.due("task", at, id))).toEqual(store.get(keys.due("task", at, id)));
+        for (const { at, id } of moves) expect(store.history.get(keys.due("task", at, id))).toEqual(store.get(keys.due("task", at, id)));
       } finally {
         await store.close();
         rmSync(folder, { recursive: true, force: true });

@@ -57,6 +57,13 @@ import { registerTaskRoutes } from "./routes/task-routes.ts";
 import { registerVersionRoutes } from "./routes/version-routes.ts";
 import { schemaController, serializerCompiler, validatorCompiler } from "./validation.ts";
 
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** The route also works if this coordinator's tasks are a second old. Any other makes a follower apply every entry for a while. */
+    mayLag?: boolean;
+  }
+}
+
 export interface HttpServerOptions {
   readonly commands: CommandApi;
   readonly reads: ReadApi;
@@ -107,7 +114,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   server.setErrorHandler(sendError);
   const trusted = withMore(() => page?.origins ?? NO_ORIGINS, options.trustedOrigins ?? []);
   allowOrigins(server, trusted);
-  addRequestHooks(server, held, guard, trusted);
+  addRequestHooks(server, held, options, trusted);
   server.register(async (scope) => {
     registerOpenApiRoute(scope, { secured: guard.needsKey });
     const large = new LargeAnswers();
@@ -150,7 +157,12 @@ function withMore(first: () => readonly string[], typed: readonly string[]): () 
 }
 
 /** Adds the checks in this order: closing, origin, token, route. At the end comes the log. */
-function addRequestHooks(server: FastifyInstance, held: HeldRequests, guard: Guard, trusted: () => readonly string[]): void {
+function addRequestHooks(
+  server: FastifyInstance,
+  held: HeldRequests,
+  { guard, reads }: HttpServerOptions,
+  trusted: () => readonly string[],
+): void {
   const table = new RouteTable();
   server.addHook("onRoute", ({ url, method }) => table.add(url, [method].flat()));
   const checkOrigin = originCheck({ secured: guard.needsKey, trusted });
@@ -173,6 +185,8 @@ function addRequestHooks(server: FastifyInstance, held: HeldRequests, guard: Gua
     held.checked(reply.raw, () => checkAccess(request, guard));
     // Checked here and not in the handler, because otherwise the body would be validated first.
     if (request.is404) refuseUnknown(request, reply);
+    const { open, mayLag } = request.routeOptions.config;
+    if (open !== true && mayLag !== true) await reads.catchUp();
   });
   server.setNotFoundHandler(refuseUnknown);
   server.addHook("preClose", async () => held.close());

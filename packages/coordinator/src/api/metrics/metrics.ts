@@ -50,6 +50,10 @@ export class Metrics {
   );
   readonly logBytes: Gauge = this.#gauge("triad_log_bytes", "Bytes of the log's files.");
   readonly snapshots: EventCounter;
+  readonly checkpoints: EventCounter = new EventCounter(
+    this.#labelled("triad_checkpoints_total", "Checkpoints of the state: computed here, or stored as the leader computed them.", "event"),
+    ["computed", "stored"],
+  );
 
   readonly commitSeconds: Histogram = this.#latency("triad_commit_seconds", "Time from a proposal to its commit by a majority.");
   readonly fsyncSeconds: Histogram = this.#latency("triad_fsync_seconds", "Time of one sync of the log to disk.");

@@ -4,8 +4,9 @@
  */
 import type { AgentHistoryView, AgentPoint, AgentStepView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import type { StepSummary } from "../../leader/event-summaries.ts";
 import type { HistoryReader } from "../../ports.ts";
-import type { AgentRecord, StepRecord } from "../../rules/state/records.ts";
+import type { AgentRecord } from "../../rules/state/records.ts";
 
 /** Limits per agent. */
 const STEPS_KEPT = 50;
@@ -19,7 +20,7 @@ const SKILLS_FOLLOWED = 16;
 
 interface Known {
   readonly points: AgentPoint[];
-  readonly steps: AgentStepView[];
+  readonly steps: StepSummary[];
   record: AgentRecord | undefined;
 }
 
@@ -33,12 +34,10 @@ export class AgentHistory {
   }
 
   /** Records a committed step. */
-  note(task: string, step: StepRecord): void {
-    const conversation = this.history.task(task)?.conversation;
-    if (conversation === undefined) return;
-    const { n, agent, worker, outcome, startedAt, finishedAt } = step;
+  note(step: StepSummary): void {
+    const [, , , agent] = step;
     const { steps } = this.of(agent);
-    steps.push({ task, conversation, step: n, worker, outcome, at: iso(finishedAt), ms: finishedAt - startedAt });
+    steps.push(step);
     if (steps.length > STEPS_KEPT) steps.shift();
   }
 
@@ -63,7 +62,7 @@ export class AgentHistory {
 
   view(agent: string): AgentHistoryView {
     const { points, steps } = this.known.get(agent) ?? { points: [], steps: [] };
-    return { agent, points, steps: steps.toReversed() };
+    return { agent, points, steps: steps.map(viewOf).reverse() };
   }
 
   private of(agent: string): Known {
@@ -75,6 +74,10 @@ export class AgentHistory {
     if (this.known.size > AGENTS_KEPT && !oldest.done) this.known.delete(oldest.value);
     return known;
   }
+}
+
+function viewOf([, startedAt, finishedAt, , worker, outcome, conversation, task, step]: StepSummary): AgentStepView {
+  return { task, conversation, step, worker, outcome, at: iso(finishedAt), ms: finishedAt - startedAt };
 }
 
 function pointOf({ skills }: AgentRecord, at: number): AgentPoint {

@@ -12,7 +12,6 @@ import {
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { AppliedNotice } from "../../leader/replica.ts";
 import type { Clock, HistoryReader } from "../../ports.ts";
-import type { StepRecord } from "../../rules/state/records.ts";
 import { taskRow } from "../views/task-row.ts";
 import { AgentHistory } from "./agent-history.ts";
 import { type LiveEvent, LiveFeed } from "./live-feed.ts";
@@ -30,7 +29,9 @@ export interface ObserverPorts {
   readonly clock: Clock;
   readonly cluster: () => ClusterView;
   readonly health: () => HealthView;
-  readonly onApplied: (listener: (notice: AppliedNotice) => void) => () => void;
+  readonly onAdvanced: (listener: (notice: AppliedNotice) => void) => () => void;
+  /** Until the returned function is called, entries come at once and with their events. */
+  readonly follow: () => () => void;
   /** Called once a second with the number of tasks that wait for a worker and for a person. */
   readonly waiting: (counts: { readonly worker: number; readonly person: number }) => void;
 }
@@ -51,10 +52,11 @@ export class Observer {
 
   constructor(ports: ObserverPorts) {
     this.ports = ports;
-    const { history, index, clock, onApplied, self } = ports;
+    const { history, index, clock, onAdvanced, follow, self } = ports;
     this.agents = new AgentHistory(history);
     this.feed = new LiveFeed({
       schedule: (delayMs, run) => clock.schedule(delayMs, run),
+      follow,
       rowOf: (task) => this.rowOf(task),
       overview: (sample) => ({
         sample,
@@ -80,7 +82,7 @@ export class Observer {
     });
     this.knownTo = clock.wallMs() - SAMPLE_MS * SAMPLES_KEPT;
     this.recall();
-    this.stopListening = onApplied((notice) => this.applied(notice));
+    this.stopListening = onAdvanced((notice) => this.applied(notice));
   }
 
   /** Counts the tasks that ended since the last applied entry that this coordinator saw. */
@@ -107,23 +109,15 @@ export class Observer {
     return this.feed.look(signal, space, isBrief);
   }
 
-  private applied({ events, at, restored }: AppliedNotice): void {
-    const { history } = this.ports;
+  private applied({ events, summaries, at, restored }: AppliedNotice): void {
     if (restored === true) {
       this.recall();
       return;
     }
     this.knownTo = at;
     this.feed.applied(events);
-    const steps: StepRecord[] = [];
-    for (const event of events) {
-      if (event.kind !== "taskEvent" || event.record.event !== "step") continue;
-      const step = history.step(event.task, event.record.step);
-      if (step === undefined) continue;
-      steps.push(step);
-      this.agents.note(event.task, step);
-    }
-    this.sampler.count(events, steps, at);
+    for (const summary of summaries) if (summary[0] === "step") this.agents.note(summary);
+    this.sampler.count(summaries, at, events.length === 0);
   }
 
   private rowOf(id: string): TaskRow | undefined {

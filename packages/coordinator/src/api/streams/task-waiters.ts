@@ -6,19 +6,17 @@ export class TaskWaiters {
   private readonly clock: Clock;
   private readonly waiting = new Map<string, Set<() => void>>();
 
-  constructor(clock: Clock, onApplied: (listener: (notice: AppliedNotice) => void) => void) {
+  constructor(clock: Clock, onAdvanced: (listener: (notice: AppliedNotice) => void) => void) {
     this.clock = clock;
-    onApplied((notice) => {
-      if (notice.restored) {
-        // A snapshot replaced the state. The requests must check again whether their task has ended.
-        for (const wakes of [...this.waiting.values()]) for (const wake of [...wakes]) wake();
-        return;
-      }
-      for (const event of notice.events) {
-        if (event.kind !== "taskEnded") continue;
-        for (const wake of this.waiting.get(event.task) ?? []) wake();
-      }
+    onAdvanced(({ restored, summaries }) => {
+      // A snapshot replaced the state. The requests must check again whether their task has ended.
+      if (restored) this.wakeAll();
+      for (const summary of summaries) if (summary[0] === "taskEnded") for (const wake of this.waiting.get(summary[1]) ?? []) wake();
     });
+  }
+
+  wakeAll(): void {
+    for (const wakes of [...this.waiting.values()]) for (const wake of [...wakes]) wake();
   }
 
   /** Resolves when the task ends, after `waitMs`, or when `signal` is aborted, whichever comes first. */

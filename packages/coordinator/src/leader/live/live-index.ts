@@ -8,6 +8,7 @@ import type { Member, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { Writes } from "../../rules/state/transaction.ts";
 import { TeamTexts } from "../router/team-texts.ts";
+import { StepCounts } from "./step-counts.ts";
 
 export interface Held {
   readonly task: string;
@@ -18,13 +19,11 @@ export interface Held {
 }
 
 const TASK_PREFIX = keys.task("");
-const pairOf = (agent: string, worker: string): string => `${agent}\n${worker}`;
 
 export class LiveIndex {
   private readonly tasks = new Map<string, TaskRecord>();
   private readonly byWorker = new Map<string, Map<number, Held>>();
-  private readonly byAgent = new Map<string, number>();
-  private readonly byPair = new Map<string, number>();
+  private readonly counts = new StepCounts();
   private readonly waitingTasks = new Set<string>();
   readonly texts: TeamTexts = new TeamTexts();
 
@@ -37,7 +36,7 @@ export class LiveIndex {
 
   /** Rebuilds this index from another state. */
   reload(state: StateReader): void {
-    for (const part of [this.tasks, this.byWorker, this.byAgent, this.byPair, this.waitingTasks, this.texts]) part.clear();
+    for (const part of [this.tasks, this.byWorker, this.counts, this.waitingTasks, this.texts]) part.clear();
     for (const key of state.list(keys.opens).keys()) {
       const task = state.task(key.slice(keys.opens.length));
       if (task !== undefined) this.replace(task.id, task);
@@ -46,9 +45,18 @@ export class LiveIndex {
 
   note(writes: Writes): void {
     writes.forEach((record, key) => {
-      if (key.startsWith(TASK_PREFIX)) this.replace(key.slice(TASK_PREFIX.length), record as TaskRecord | undefined);
+      if (key.startsWith(TASK_PREFIX))
+        this.replace((record as TaskRecord | undefined)?.id ?? key.slice(TASK_PREFIX.length), record as TaskRecord | undefined);
       else this.texts.note(key);
     });
+  }
+
+  /** Like `note`, for records that are in the state already. */
+  reread(state: StateReader, changed: Iterable<string>): void {
+    for (const key of changed) {
+      if (key.startsWith(TASK_PREFIX)) this.replace(key.slice(TASK_PREFIX.length), state.get(key) as TaskRecord | undefined);
+      else this.texts.note(key);
+    }
   }
 
   private replace(id: string, task: TaskRecord | undefined): void {
@@ -74,16 +82,12 @@ export class LiveIndex {
       this.byWorker.set(member.worker, fences);
     }
     fences.set(member.fence, { task: task.id, step: task.step?.n ?? 0, member: member.member, agent, token: member.workerToken });
-    this.byAgent.set(agent, (this.byAgent.get(agent) ?? 0) + 1);
-    const pair = pairOf(agent, member.worker);
-    this.byPair.set(pair, (this.byPair.get(pair) ?? 0) + 1);
+    this.counts.add(agent, member.worker, 1);
   }
 
   private drop(member: Member): void {
-    const agent = member.agent ?? "";
     this.byWorker.get(member.worker)?.delete(member.fence);
-    lower(this.byAgent, agent);
-    lower(this.byPair, pairOf(agent, member.worker));
+    this.counts.add(member.agent ?? "", member.worker, -1);
   }
 
   openTasks(): ReadonlyMap<string, TaskRecord> {
@@ -100,18 +104,12 @@ export class LiveIndex {
   }
 
   stepsOf(agent: string): number {
-    return this.byAgent.get(agent) ?? 0;
+    return this.counts.ofAgent(agent);
   }
 
   stepsIn(agent: string, worker: string): number {
-    return this.byPair.get(pairOf(agent, worker)) ?? 0;
+    return this.counts.ofBoth(agent, worker);
   }
 }
 
 const NOTHING_HELD: ReadonlyMap<number, Held> = new Map();
-
-function lower(counts: Map<string, number>, key: string): void {
-  const count = (counts.get(key) ?? 0) - 1;
-  if (count > 0) counts.set(key, count);
-  else counts.delete(key);
-}

@@ -1,16 +1,15 @@
 /** The load that the router sees: assignments in Φ, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
 import type { Pick } from "@triad/protocol";
 import type { LiveIndex } from "./live-index.ts";
+import { StepCounts } from "./step-counts.ts";
 import type { WaitingQueue } from "./waiting-queue.ts";
-
-const slotOf = (pick: Pick): string => `${pick.task}\n${pick.step}\n${pick.member}`;
 
 export class Load {
   private readonly index: LiveIndex;
   private readonly waiting: WaitingQueue;
-  /** Picks of entries in flight by task, step and member, and their number per agent, worker and pair. */
-  private readonly picked = new Map<string, Pick>();
-  private readonly counts = new Map<string, number>();
+  /** Picks of entries in flight by task, at most one for a member of a step. */
+  private readonly picked = new Map<string, readonly Pick[]>();
+  private readonly counts = new StepCounts();
 
   constructor(index: LiveIndex, waiting: WaitingQueue) {
     this.index = index;
@@ -19,21 +18,25 @@ export class Load {
 
   add(picks: readonly Pick[]): void {
     for (const pick of picks) {
-      const slot = slotOf(pick);
-      this.uncount(this.picked.get(slot));
-      this.picked.set(slot, pick);
-      for (const kind of kindsOf(pick)) this.counts.set(kind, this.inFlight(kind) + 1);
+      this.remove(this.picksOf(pick.task).filter(({ step, member }) => step === pick.step && member === pick.member));
+      this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
+      this.counts.add(pick.agent, pick.worker, 1);
     }
   }
 
   /** Call this when the picks' entry was applied or can no longer be. */
   remove(picks: readonly Pick[]): void {
     for (const pick of picks) {
-      const slot = slotOf(pick);
-      if (this.picked.get(slot) !== pick) continue;
-      this.uncount(pick);
-      this.picked.delete(slot);
+      const all = this.picksOf(pick.task);
+      if (!all.includes(pick)) continue;
+      this.counts.add(pick.agent, pick.worker, -1);
+      if (all.length === 1) this.picked.delete(pick.task);
+      else this.picked.set(pick.task, all.toSpliced(all.indexOf(pick), 1));
     }
+  }
+
+  private picksOf(task: string): readonly Pick[] {
+    return this.picked.get(task) ?? [];
   }
 
   clear(): void {
@@ -42,11 +45,11 @@ export class Load {
   }
 
   isPicked(task: string, step: number, member: number): boolean {
-    return this.picked.has(`${task}\n${step}\n${member}`);
+    return this.picksOf(task).some((pick) => pick.step === step && pick.member === member);
   }
 
   stepsOf(agent: string, extra: readonly Pick[]): number {
-    return this.index.stepsOf(agent) + this.inFlight(ofAgent(agent)) + count(extra, (pick) => pick.agent === agent);
+    return this.index.stepsOf(agent) + this.counts.ofAgent(agent) + count(extra, (pick) => pick.agent === agent);
   }
 
   /** The number of waiting tasks that compete with this one for the agent. */
@@ -56,31 +59,13 @@ export class Load {
 
   stepsIn(agent: string, worker: string, extra: readonly Pick[]): number {
     const there = (pick: Pick): boolean => pick.agent === agent && pick.worker === worker;
-    return this.index.stepsIn(agent, worker) + this.inFlight(ofPair(agent, worker)) + count(extra, there);
+    return this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there);
   }
 
   stepsOfWorker(worker: string, extra: readonly Pick[]): number {
-    return this.index.heldBy(worker).size + this.inFlight(ofWorker(worker)) + count(extra, (pick) => pick.worker === worker);
-  }
-
-  private inFlight(kind: string): number {
-    return this.counts.get(kind) ?? 0;
-  }
-
-  private uncount(pick: Pick | undefined): void {
-    if (pick === undefined) return;
-    for (const kind of kindsOf(pick)) {
-      const left = this.inFlight(kind) - 1;
-      if (left > 0) this.counts.set(kind, left);
-      else this.counts.delete(kind);
-    }
+    return this.index.heldBy(worker).size + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);
   }
 }
-
-const ofAgent = (agent: string): string => `agent\n${agent}`;
-const ofWorker = (worker: string): string => `worker\n${worker}`;
-const ofPair = (agent: string, worker: string): string => `pair\n${agent}\n${worker}`;
-const kindsOf = ({ agent, worker }: Pick): readonly string[] => [ofAgent(agent), ofWorker(worker), ofPair(agent, worker)];
 
 function count(picks: readonly Pick[], matches: (pick: Pick) => boolean): number {
   let found = 0;

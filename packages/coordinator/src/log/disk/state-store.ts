@@ -10,12 +10,13 @@ import { existsSync } from "node:fs";
 import { BoundedMap, decodeCanonical, encodeCanonical } from "@triad/protocol";
 import { open, type RootDatabase } from "lmdb";
 import type { HistoryReader } from "../../ports.ts";
-import type { Checkpoint, StoredForms } from "../../rules/state/checkpoint.ts";
+import type { Checkpoint, ForeignCheckpoint, StoredForms } from "../../rules/state/checkpoint.ts";
 import { compareKeys } from "../../rules/state/keys.ts";
 import type { StateRecord } from "../../rules/state/records.ts";
 import { StateReader } from "../../rules/state/state-reader.ts";
 import { assertLooksSound } from "./lmdb-file.ts";
 import { RecordCache } from "./record-cache.ts";
+import { KINDS, type Kind, kindOf } from "./record-kinds.ts";
 import { endOfPrefix, STATE_KEYS } from "./state-keys.ts";
 import { type CheckpointPart, UnflushedWrites, type Written } from "./unflushed-writes.ts";
 
@@ -23,48 +24,14 @@ import { type CheckpointPart, UnflushedWrites, type Written } from "./unflushed-
 const LISTS_CACHED = 5_000;
 /** The size of lmdb's address space. The file only grows as needed. */
 const MAP_BYTES = 64 * 1024 ** 3;
-/** Kinds of records that steps read again and again. Caching the others would only make work for the garbage collector. */
-const CACHED_KINDS = new Set([
-  "meta",
-  "config",
-  "team",
-  "level",
-  "rollout",
-  "version",
-  "agent",
-  "worker",
-  "task",
-  "input",
-  "conv",
-  "ctx",
-  "key",
-  "fact",
-  "staged",
-  "tally",
-]);
-/** Kinds that every step asks for although most states have no such record. If there is none, no lookup is needed. */
-const RARE_KINDS: ReadonlySet<string> = new Set(["journal", "config"]);
-const LISTED_KINDS = new Set(["fact", "ctx", "agent", "worker"]);
+/** Pages that were decoded last. A reader goes through their rows one after the other. */
+const PAGES_CACHED = 16;
 const APPLIED_KEY = "@applied";
 
 /** The position of an applied entry. */
 export interface AppliedMark {
   readonly index: number;
   readonly term: number;
-}
-
-const kindOf = (key: string): string => {
-  const slash = key.indexOf("/");
-  return slash < 0 ? key : key.slice(0, slash);
-};
-
-/** The prefix under which a key is listed: its kind and, for facts and contexts, its conversation. */
-function listPrefixOf(key: string): string | undefined {
-  const kind = kindOf(key);
-  if (!LISTED_KINDS.has(kind)) return undefined;
-  if (kind === "agent" || kind === "worker") return `${kind}/`;
-  const second = key.indexOf("/", kind.length + 1);
-  return key.slice(0, second + 1);
 }
 
 /** Reads the store without filling the caches that running steps need. */
@@ -77,7 +44,7 @@ class History extends StateReader implements HistoryReader {
   }
 
   get(key: string): StateRecord | undefined {
-    return this.store.peek(key);
+    return this.store.get(key, false);
   }
 
   list(prefix: string): ReadonlyMap<string, StateRecord> {
@@ -100,11 +67,12 @@ export class StateStore extends StateReader {
   private readonly unflushed = new UnflushedWrites();
   private readonly records = new RecordCache();
   private readonly lists = new BoundedMap<Map<string, StateRecord>>(LISTS_CACHED);
+  private readonly pages = new BoundedMap<StateRecord>(PAGES_CACHED);
   private readonly onFailure: (error: Error) => void;
   private flushing: Promise<void> | undefined;
   private copying: Promise<void> | undefined;
   /** The rare kinds of which a record may exist. */
-  private rare: Set<string>;
+  private rare: Set<Kind>;
   private mark: AppliedMark;
   private lastCheckpoint: Checkpoint;
   private durable: number;
@@ -142,17 +110,18 @@ export class StateStore extends StateReader {
     return this.durable;
   }
 
-  get(key: string): StateRecord | undefined {
+  get(key: string, mayCache = true): StateRecord | undefined {
     const waiting = this.unflushed.get(key);
-    if (waiting !== undefined) return waiting ?? undefined;
-    const cached = this.records.get(key);
-    if (cached !== undefined) return cached;
+    if (waiting !== undefined) return waiting ?? undefined; // Null: removed, whatever the cache and the disk still contain.
     const kind = kindOf(key);
-    if (RARE_KINDS.has(kind) && !this.rare.has(kind)) return undefined;
+    if (kind.isRare && !this.rare.has(kind)) return undefined;
+    const cached = kind.isCached ? this.records.get(key) : kind.isPage ? this.pages.get(key) : undefined;
+    if (cached !== undefined) return cached;
     const bytes = this.db.getBinaryFast(key);
     if (bytes === undefined) return undefined;
     const record = decodeCanonical(bytes) as unknown as StateRecord;
-    if (CACHED_KINDS.has(kind)) this.records.set(key, record, bytes.length);
+    if (kind.isPage) this.pages.set(key, record, 1);
+    else if (kind.isCached && mayCache) this.records.set(key, record, bytes.length);
     return record;
   }
 
@@ -160,7 +129,7 @@ export class StateStore extends StateReader {
     const cached = this.lists.get(prefix);
     if (cached !== undefined) return cached;
     const found = this.read(prefix, Number.POSITIVE_INFINITY);
-    if (LISTED_KINDS.has(kindOf(prefix))) this.lists.set(prefix, found, 1);
+    if (kindOf(prefix).listed !== undefined) this.lists.set(prefix, found, 1);
     return found;
   }
 
@@ -188,16 +157,6 @@ export class StateStore extends StateReader {
     return this.lists.get(prefix) ?? this.read(prefix, Number.POSITIVE_INFINITY);
   }
 
-  /** Like `get`, but does not cache the record. */
-  peek(key: string): StateRecord | undefined {
-    const waiting = this.unflushed.get(key);
-    if (waiting !== undefined) return waiting ?? undefined; // Null: removed, whatever the cache and the disk still contain.
-    const cached = this.records.get(key);
-    if (cached !== undefined) return cached;
-    const bytes = this.db.getBinaryFast(key);
-    return bytes === undefined ? undefined : (decodeCanonical(bytes) as unknown as StateRecord);
-  }
-
   private read(prefix: string, limit: number): Map<string, StateRecord> {
     const mine = this.unflushed.under(prefix);
     const removed = mine.filter(([, written]) => written === null).length;
@@ -218,8 +177,8 @@ export class StateStore extends StateReader {
     records.forEach((record, key) => {
       this.unflushed.set(key, record ?? null);
       const kind = kindOf(key);
-      if (LISTED_KINDS.has(kind)) this.relist(key, record);
-      else if (RARE_KINDS.has(kind)) this.rare.add(kind);
+      if (kind.listed !== undefined) this.relist(key, kind, record);
+      else if (kind.isRare) this.rare.add(kind);
     });
     this.mark = mark;
   }
@@ -231,10 +190,21 @@ export class StateStore extends StateReader {
     void this.flush();
   }
 
-  private relist(key: string, record: StateRecord | undefined): void {
-    const prefix = listPrefixOf(key);
-    const list = prefix === undefined ? undefined : this.lists.get(prefix);
-    if (prefix === undefined || list === undefined) return;
+  /** Goes on to the next checkpoint without its entries. That replaces all changes since the last one. */
+  adopt({ index, stateHash, keys, forms }: ForeignCheckpoint, term: number): void {
+    this.lastCheckpoint = { index, term, stateHash };
+    this.mark = this.lastCheckpoint;
+    this.unflushed.adopt(this.lastCheckpoint, keys, forms);
+    this.lists.clear();
+    for (const key of keys) if (kindOf(key).isRare) this.rare.add(kindOf(key));
+    void this.flush();
+  }
+
+  private relist(key: string, { listed }: Kind, record: StateRecord | undefined): void {
+    const afterKind = key.indexOf("/") + 1;
+    const prefix = key.slice(0, listed === "all" ? afterKind : key.indexOf("/", afterKind) + 1);
+    const list = this.lists.get(prefix);
+    if (list === undefined) return;
     if (record === undefined) list.delete(key);
     else if (list.has(key)) list.set(key, record);
     else {
@@ -286,10 +256,13 @@ export class StateStore extends StateReader {
     this.durable = checkpoint.index;
     let at = 0;
     records.entries.forEach((written, key) => {
-      if (written === null) this.records.delete(key);
-      else if (CACHED_KINDS.has(kindOf(key))) this.records.set(key, written, forms.ends[at + 1]! - forms.ends[at]!);
+      if (kindOf(key).isCached) {
+        if (written === null || typeof written === "number") this.records.delete(key);
+        else this.records.set(key, written, forms.ends[at + 1]! - forms.ends[at]!);
+      }
       at += 2;
     });
+    this.pages.clear();
     this.unflushed.dropOldest();
   }
 
@@ -323,6 +296,7 @@ export class StateStore extends StateReader {
     this.rare = rareIn(this.db);
     this.unflushed.clear();
     this.records.clear();
+    this.pages.clear();
     this.lists.clear();
     this.lastCheckpoint = checkpointOf(this.db) ?? NOTHING_SAVED;
     this.mark = this.lastCheckpoint;
@@ -350,9 +324,10 @@ function openDatabase(path: string, readOnly = false): RootDatabase<Uint8Array, 
   return open({ path, encoding: "binary", keyEncoder: STATE_KEYS, mapSize: MAP_BYTES, noSubdir: false, overlappingSync, readOnly });
 }
 
-function rareIn(db: RootDatabase<Uint8Array, string>): Set<string> {
-  const found = new Set<string>();
-  for (const kind of RARE_KINDS) for (const key of db.getKeys({ start: kind, limit: 1 })) if (kindOf(key) === kind) found.add(kind);
+function rareIn(db: RootDatabase<Uint8Array, string>): Set<Kind> {
+  const found = new Set<Kind>();
+  for (const [start, kind] of Object.entries(KINDS))
+    if (kind.isRare) for (const key of db.getKeys({ start, limit: 1 })) if (kindOf(key) === kind) found.add(kind);
   return found;
 }
 

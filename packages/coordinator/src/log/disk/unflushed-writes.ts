@@ -2,6 +2,7 @@
  * Holds writes that are applied but not yet on disk: those since the last checkpoint, and those of checkpoints that are being saved, oldest first. If
  * a key is in several parts, the latest write counts.
  */
+import { decodeCanonical } from "@triad/protocol";
 import type { Checkpoint, StoredForms } from "../../rules/state/checkpoint.ts";
 import { GroupedMap } from "../../rules/state/grouped-map.ts";
 import type { StateRecord } from "../../rules/state/records.ts";
@@ -12,8 +13,16 @@ export type Written = StateRecord | null;
 /** The contents of one checkpoint. */
 export interface CheckpointPart {
   readonly checkpoint: Checkpoint;
-  readonly records: GroupedMap<Written>;
+  /** A number is the place of a record in `forms.ends`. Such a record came from another coordinator, and is decoded only if somebody reads it. */
+  readonly records: GroupedMap<Written | number>;
   readonly forms: StoredForms;
+}
+
+function recordIn({ records, forms: { bytes, ends } }: CheckpointPart, key: string, found: Written | number): Written {
+  if (typeof found !== "number") return found;
+  const record = decodeCanonical(bytes.subarray(ends[found], ends[found + 1])) as unknown as Written;
+  records.set(key, record);
+  return record;
 }
 
 export class UnflushedWrites {
@@ -25,8 +34,9 @@ export class UnflushedWrites {
     const latest = this.gathering.get(key);
     if (latest !== undefined) return latest;
     for (let i = this.saving.length - 1; i >= 0; i--) {
-      const found = this.saving[i]!.records.get(key);
-      if (found !== undefined) return found;
+      const part = this.saving[i]!;
+      const found = part.records.get(key);
+      if (found !== undefined) return recordIn(part, key, found);
     }
     return undefined;
   }
@@ -43,7 +53,9 @@ export class UnflushedWrites {
   /** All writes under a prefix, unordered. */
   under(prefix: string): readonly (readonly [string, Written])[] {
     const later = this.gathering.under(prefix);
-    const earlier = this.saving.flatMap(({ records }) => records.under(prefix));
+    const earlier = this.saving.flatMap((part) =>
+      part.records.under(prefix).map(([key, found]) => [key, recordIn(part, key, found)] as const),
+    );
     if (earlier.length === 0) return later;
     return [...new Map([...earlier, ...later])];
   }
@@ -51,6 +63,15 @@ export class UnflushedWrites {
   /** Assigns the current writes to this checkpoint. Later ones belong to the next. */
   save(checkpoint: Checkpoint, forms: StoredForms): void {
     this.saving.push({ checkpoint, records: this.gathering, forms });
+    this.gathering = new GroupedMap();
+  }
+
+  /** Replaces the current writes by the records of a checkpoint in their stored form. */
+  adopt(checkpoint: Checkpoint, keys: readonly string[], forms: StoredForms): void {
+    const records = new GroupedMap<Written | number>();
+    // Only null takes a single byte.
+    keys.forEach((key, i) => void records.set(key, forms.ends[2 * i + 1]! - forms.ends[2 * i]! === 1 ? null : 2 * i));
+    this.saving.push({ checkpoint, records, forms });
     this.gathering = new GroupedMap();
   }
 

@@ -39,6 +39,9 @@ export const asksAnew = (level: number): boolean => level < 2;
 /** Until level 1, texts are compared by their letters (letter-match.ts), and feedback teaches no texts. */
 export const routesByLetters = (level: number): boolean => level < 2;
 
+/** Until level 1, no entry is marked as routine, so every follower applies every entry. */
+export const marksRoutine = (level: number): boolean => level >= 2;
+
 /** Refuses a team with fields that older coordinators would drop. Its worker tries again until the level is raised. */
 export function teamTooNew(level: number, command: Command): CommandResult | undefined {
   if (level >= 2 || !("manifest" in command)) return undefined;

@@ -6,7 +6,7 @@
  * checkpoints at the same entries and can compare them.
  * H2: A checkpoint is complete, and contains nothing that was applied later.
  */
-import { type Canonical, encodeCanonical, encodeCanonicalPairs, limits } from "@triad/protocol";
+import { type Canonical, CanonicalError, decodeCanonicalKeys, encodeCanonical, encodeCanonicalPairs, limits } from "@triad/protocol";
 import type { Sha256 } from "./application.ts";
 import type { StateRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -54,6 +54,25 @@ export function hashWrites(
   return { hash: sha256(bytes), forms: { bytes, ends } };
 }
 
+/** A checkpoint that another coordinator has computed, with the records that changed. */
+export interface ForeignCheckpoint {
+  readonly index: number;
+  readonly stateHash: string;
+  /** The hash of the checkpoint before it. */
+  readonly previous: string;
+  /** In the order of the forms. */
+  readonly keys: readonly string[];
+  readonly forms: StoredForms;
+}
+
+/** Reads what {@link hashWrites} has made. Throws CanonicalError. */
+export function readWrites(forms: StoredForms, sha256: Sha256): ForeignCheckpoint {
+  const { head, keys } = decodeCanonicalKeys(forms, 3);
+  const [previous, index, count] = head;
+  if (typeof previous !== "string" || typeof index !== "number" || count !== keys.length) throw new CanonicalError("not a checkpoint");
+  return { index, stateHash: sha256(forms.bytes), previous, keys, forms };
+}
+
 /** A state that supports checkpoints. */
 export interface Checkpointable {
   /** The last entry committed to it. */
@@ -63,6 +82,8 @@ export interface Checkpointable {
   readonly changed: ChangedRecords;
   /** Writes all committed changes to disk, as the state at the last entry. */
   save(stateHash: string, forms: StoredForms): void;
+  /** Goes on to the next checkpoint without its entries. That replaces all changes since the last one. `term` is that of its last entry. */
+  adopt(next: ForeignCheckpoint, term: number): void;
 }
 
 /** Takes a checkpoint whenever one is due. */
@@ -87,22 +108,22 @@ export class Checkpoints {
     return this.commands > 0;
   }
 
-  /** Call this after each committed entry, with its number of commands. Returns whether a checkpoint was taken. */
-  applied(commands: number): boolean {
+  /** Call this after each committed entry, with its number of commands. Returns the changed records if a checkpoint was taken. */
+  applied(commands: number): StoredForms | undefined {
     const { at } = this.state.meta();
     this.commands += commands;
-    if (!this.isDue({ commands: this.commands, ms: at - this.at })) return false;
-    takeCheckpoint(this.state, this.sha256);
+    if (!this.isDue({ commands: this.commands, ms: at - this.at })) return undefined;
     this.commands = 0;
     this.at = at;
-    return true;
+    return takeCheckpoint(this.state, this.sha256);
   }
 }
 
 /** Takes a checkpoint of everything committed so far. */
-export function takeCheckpoint(state: Checkpointable, sha256: Sha256): void {
+export function takeCheckpoint(state: Checkpointable, sha256: Sha256): StoredForms {
   const { hash, forms } = hashWrites(state.checkpoint.stateHash, state.applied.index, state.changed, sha256);
   state.save(hash, forms);
+  return forms;
 }
 
 /**

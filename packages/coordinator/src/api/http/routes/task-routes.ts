@@ -43,7 +43,7 @@ export function registerTaskRoutes(server: FastifyInstance, commands: CommandApi
 
 function registerSubmit(server: FastifyInstance, commands: CommandApi): void {
   server.withTypeProvider<ZodTypeProvider>().post("/v1/tasks", {
-    config: { right: "submit", inSpaces: true },
+    config: { right: "submit", inSpaces: true, mayLag: true },
     schema: {
       tags,
       operationId: "submitTask",
@@ -80,7 +80,7 @@ function registerSubmit(server: FastifyInstance, commands: CommandApi): void {
 
 function registerRead(server: FastifyInstance, reads: ReadApi, held: HeldRequests, large: LargeAnswers): void {
   server.withTypeProvider<ZodTypeProvider>().get("/v1/tasks/:id", {
-    config: { right: "read", inSpaces: true },
+    config: { right: "read", inSpaces: true, mayLag: true },
     schema: {
       tags,
       operationId: "getTask",
@@ -93,10 +93,10 @@ function registerRead(server: FastifyInstance, reads: ReadApi, held: HeldRequest
     handler: async (request, reply) => {
       const id = taskId(request.params.id);
       const waitMs = request.query.wait ?? 0;
-      if (waitMs === 0) return large.send(reply, await (await reads.current()).task(id));
+      if (waitMs === 0) return large.send(reply, await reads.currentTask(id));
       const { signal, release } = held.hold(reply.raw);
       try {
-        return large.send(reply, await (await reads.current()).taskWhenEnded(id, waitMs, signal));
+        return large.send(reply, await reads.taskWhenEnded(id, waitMs, signal));
       } finally {
         release();
       }

@@ -1,0 +1,41 @@
+/** Counts steps by agent, by worker, and by both. */
+
+function add(counts: Map<string, number>, key: string, by: number): void {
+  const count = (counts.get(key) ?? 0) + by;
+  if (count > 0) counts.set(key, count);
+  else counts.delete(key);
+}
+
+export class StepCounts {
+  private readonly agents = new Map<string, number>();
+  private readonly workers = new Map<string, { steps: number; readonly agents: Map<string, number> }>();
+
+  add(agent: string, worker: string, by: 1 | -1): void {
+    let there = this.workers.get(worker);
+    if (there === undefined) {
+      there = { steps: 0, agents: new Map() };
+      this.workers.set(worker, there);
+    }
+    add(this.agents, agent, by);
+    add(there.agents, agent, by);
+    there.steps += by;
+    if (there.steps <= 0) this.workers.delete(worker);
+  }
+
+  clear(): void {
+    this.agents.clear();
+    this.workers.clear();
+  }
+
+  ofAgent(agent: string): number {
+    return this.agents.get(agent) ?? 0;
+  }
+
+  ofWorker(worker: string): number {
+    return this.workers.get(worker)?.steps ?? 0;
+  }
+
+  ofBoth(agent: string, worker: string): number {
+    return this.workers.get(worker)?.agents.get(agent) ?? 0;
+  }
+}

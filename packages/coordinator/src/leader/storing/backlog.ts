@@ -1,0 +1,252 @@
+/**
+ * Decides when a committed entry is applied. Usually that is at once. In a busy cluster, a follower at which nobody reads holds routine entries back, and stores
+ * the leader's checkpoint in their place. They are in its log either way, so nothing depends on that checkpoint: in any doubt, the follower applies them.
+ *
+ * B1: Entries are applied in order. A checkpoint is stored only if it follows this coordinator's last one, and its last entry is committed here.
+ * B2: All followers compute the first checkpoint in every CHECK_MS of log time themselves. So they notice a leader that keeps computing wrongly.
+ * B3: While no entry comes, the backlog is applied. The leader may be gone, and the backlog must not delay its successor.
+ * B4: A backlog is applied in slices, so that this coordinator keeps voting and acknowledging. Only a change of the members does not wait.
+ */
+import { type Command, isRoutineEntry } from "@triad/protocol";
+import type { Clock } from "../../ports.ts";
+import type { Entry } from "../../raft/types.ts";
+import { marksRoutine } from "../../rules/released/older-levels.ts";
+import type { Checkpointable } from "../../rules/state/checkpoint.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { CheckpointExchange, SharedCheckpoint } from "./checkpoint-exchange.ts";
+
+/** These only advance tasks. Keys, teams, workers and settings must be known at once, because every request depends on them. */
+const ROUTINE: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
+  ...(["OpenTask", "NoteRequest", "StartTask", "StartSlot", "Assign", "EndTask", "NoticesSent", "Tick"] as const),
+  ...(["StepFinished", "StepFailed", "StepWaits", "EffectIntended", "EffectDone", "EffectResolved"] as const),
+]);
+
+export const isRoutine = ({ type }: Command): boolean => ROUTINE.has(type);
+
+/** The cluster is busy if a checkpoint had this many commands, which is about a second's. Below, applying takes a few per cent of a core. */
+export const BUSY_COMMANDS = 256;
+/** With more bytes per command, sending a checkpoint takes longer than computing it. */
+const COMMAND_BYTES_MAX = 4_096;
+/** B2 */
+export const CHECK_MS = 10_000;
+/** After a read, a follower applies all entries for this long. So only the first of several reads waits for the backlog. */
+export const READER_MS = 5_000;
+/** A checkpoint that takes longer is given up. The network may be too slow for it, so the follower then applies all entries for PAUSE_MS. */
+export const LATE_MS = 2_500;
+export const PAUSE_MS = 30_000;
+/** B3: the backlog is looked at this often. Looks are counted instead of time, because this process itself may have stood still. */
+const LOOK_MS = 40;
+const QUIET_LOOKS = 3;
+/** After so many looks without an entry, the cluster is not busy any more. */
+const IDLE_LOOKS = 25;
+/** B4 */
+const SLICE_MS = 10;
+const OFFERS_KEPT = 2;
+
+export interface BacklogPorts {
+  readonly clock: Clock;
+  readonly state: Checkpointable & StateReader;
+  readonly exchange: Pick<CheckpointExchange, "listen" | "isConfirmed">;
+  readonly appliesAll: boolean;
+  /** The end of the log when this process started. The leader has sent the checkpoints up to here long ago. */
+  readonly replayedTo: number;
+  readonly apply: (entry: Entry) => void;
+  /** `term` is that of the checkpoint's last entry. */
+  readonly adopt: (checkpoint: SharedCheckpoint, term: number) => void;
+  /** Called after the state may have advanced. */
+  readonly advanced: () => void;
+  readonly warn: (message: string, details: object) => void;
+}
+
+export class Backlog {
+  private readonly ports: BacklogPorts;
+  private readonly listeners: (() => void)[] = [];
+  private entries: Entry[] = [];
+  private offers: SharedCheckpoint[] = [];
+  /** Entries up to this index can't wait. */
+  private neededTo = 0;
+  private follows = false;
+  private isBusy = false;
+  /** Listeners that need every entry. */
+  private followed = 0;
+  private appliesUntilMs = Number.NEGATIVE_INFINITY;
+  private storing = false;
+  /** Since when this follower waits for the next checkpoint. Undefined if it computes that one. */
+  private awaitedSinceMs: number | undefined;
+  /** Of the last checkpoint: `Φ.seq` and `Φ.at`. */
+  private last: { readonly seq: number; readonly at: number } | undefined;
+  private quietLooks = 0;
+  private cancelLook: (() => void) | undefined;
+  private isSliceDue = false;
+  private isStopped = false;
+
+  constructor(ports: BacklogPorts) {
+    this.ports = ports;
+  }
+
+  /** True if this follower stores the leader's checkpoints. Its tasks are then up to a second old. */
+  get isStoring(): boolean {
+    return this.storing;
+  }
+
+  onChange(listener: () => void): void {
+    this.listeners.push(listener);
+  }
+
+  /** Takes committed entries, and applies those that can't wait. */
+  add(entries: readonly Entry[]): void {
+    this.quietLooks = 0;
+    let atOnce = entries.length;
+    for (const entry of entries) {
+      this.entries.push(entry);
+      if (entry.type !== "EntryNormal") atOnce = this.entries.length;
+      if (entry.type !== "EntryNormal" || !isRoutineEntry(entry.data) || entry.index <= this.ports.replayedTo)
+        this.neededTo = Math.max(this.neededTo, entry.index);
+    }
+    this.work(atOnce);
+  }
+
+  offer(checkpoint: SharedCheckpoint): void {
+    this.offers = [...this.offers, checkpoint].slice(-OFFERS_KEPT);
+    this.soon();
+  }
+
+  /** Somebody waits for the state at this index. */
+  need(index: number): void {
+    this.neededTo = Math.max(this.neededTo, index);
+    this.soon();
+  }
+
+  /** Somebody reads the state. Returns the last index that is known to be committed. */
+  read(): number {
+    this.applyFor(READER_MS);
+    return this.entries.at(-1)?.index ?? 0;
+  }
+
+  /** All entries are applied until the returned function is called, which must happen once. */
+  follow(): () => void {
+    this.followed++;
+    this.decide();
+    return () => {
+      this.followed--;
+    };
+  }
+
+  /** @param follows this coordinator is a follower and knows its leader */
+  roleChanged(follows: boolean): void {
+    this.follows = follows;
+    this.isBusy = false;
+    this.decide();
+  }
+
+  /** The state is at a checkpoint, which has this many bytes. Decides how it gets to the next one. */
+  reached(bytes: number): void {
+    const { state } = this.ports;
+    const { seq, at } = state.meta();
+    const { last = { seq, at } } = this;
+    this.last = { seq, at };
+    const commands = seq - last.seq;
+    this.isBusy = marksRoutine(state.level()) && commands >= BUSY_COMMANDS && bytes <= commands * COMMAND_BYTES_MAX;
+    this.decide(true);
+    const isChecked = Math.floor(at / CHECK_MS) !== Math.floor(last.at / CHECK_MS); // Follows B2.
+    this.awaitedSinceMs = this.storing && !isChecked ? this.ports.clock.monotonicMs() : undefined;
+  }
+
+  /** A snapshot replaced the state. */
+  restored(): void {
+    const { index } = this.ports.state.applied;
+    this.entries = this.entries.filter((entry) => entry.index > index);
+    this.last = undefined;
+    this.reached(0);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.cancelLook?.();
+    this.roleChanged(false);
+  }
+
+  private applyFor(ms: number): void {
+    this.appliesUntilMs = Math.max(this.appliesUntilMs, this.ports.clock.monotonicMs() + ms);
+    this.decide();
+  }
+
+  /** Storing may end at any time. It begins only at a checkpoint, so that the leader hears of it before the next one. */
+  private decide(mayBegin = false): void {
+    const { appliesAll, clock, exchange } = this.ports;
+    const isUnread = this.followed === 0 && clock.monotonicMs() >= this.appliesUntilMs;
+    const storing = (this.storing || mayBegin) && this.follows && this.isBusy && isUnread && !appliesAll;
+    if (storing === this.storing) return;
+    this.storing = storing;
+    this.awaitedSinceMs = undefined;
+    this.offers = [];
+    exchange.listen(storing);
+    this.soon();
+    for (const listener of this.listeners) listener();
+  }
+
+  private soon(): void {
+    if (this.isSliceDue || this.entries.length === 0) return;
+    this.isSliceDue = true;
+    this.ports.clock.soon(() => {
+      this.isSliceDue = false;
+      this.work(0);
+    });
+  }
+
+  /** Applies what is due: `atOnce` entries, and more for the time of a slice. Follows B4. */
+  private work(atOnce: number): void {
+    if (this.isStopped) return;
+    const { clock, apply, advanced } = this.ports;
+    this.adoptOffers();
+    const endMs = clock.monotonicMs() + SLICE_MS;
+    let done = 0;
+    for (let next = this.entries[0]; next !== undefined && this.isDue(next); next = this.entries[0]) {
+      if (done++ >= atOnce && clock.monotonicMs() >= endMs) {
+        this.soon();
+        break;
+      }
+      this.entries.shift();
+      apply(next);
+    }
+    advanced();
+    if (this.storing) this.cancelLook ??= clock.schedule(LOOK_MS, () => this.look());
+  }
+
+  private isDue({ index }: Entry): boolean {
+    return this.awaitedSinceMs === undefined || index <= this.neededTo || this.quietLooks >= QUIET_LOOKS;
+  }
+
+  /** Follows B1. */
+  private adoptOffers(): void {
+    const { state, exchange, adopt } = this.ports;
+    for (let [offer] = this.offers; offer !== undefined && this.awaitedSinceMs !== undefined; [offer] = this.offers) {
+      const { index } = offer;
+      if (index > state.applied.index) {
+        if (offer.previous !== state.checkpoint.stateHash) {
+          this.awaitedSinceMs = undefined; // The awaited one was lost, or the leader's state differs.
+          return;
+        }
+        const place = index - (this.entries[0]?.index ?? 0);
+        const last = this.entries[place];
+        if (last?.index !== index || !exchange.isConfirmed(offer)) return;
+        this.entries.splice(0, place + 1);
+        adopt(offer, last.term);
+      }
+      this.offers = this.offers.filter((other) => other !== offer);
+    }
+  }
+
+  private look(): void {
+    this.cancelLook = undefined;
+    this.quietLooks++;
+    if (this.quietLooks >= IDLE_LOOKS) this.isBusy = false;
+    this.decide();
+    const waitedMs = this.ports.clock.monotonicMs() - (this.awaitedSinceMs ?? Number.POSITIVE_INFINITY);
+    if (waitedMs > LATE_MS && this.entries.length > 0 && this.quietLooks < QUIET_LOOKS) {
+      this.ports.warn("the leader's checkpoint did not come in time; this follower applies all entries for a while", { waitedMs });
+      this.applyFor(PAUSE_MS);
+    }
+    this.work(0);
+  }
+}

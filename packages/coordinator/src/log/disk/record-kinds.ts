@@ -1,0 +1,43 @@
+/** How the store keeps the records of each kind in memory. The first part of a key names the kind. */
+
+export interface Kind {
+  /** Steps read them again and again. Caching the others would only make work for the garbage collector. */
+  readonly isCached?: true;
+  /** Their lists are cached too: all of the kind, or those of each conversation. */
+  readonly listed?: "all" | "ofConversation";
+  /** Every step asks for one, although most states have none. Then no lookup is needed. */
+  readonly isRare?: true;
+  readonly isPage?: true;
+}
+
+const CACHED = ["meta", "team", "level", "rollout", "version", "task", "input", "conv", "key", "staged", "tally"];
+export const KINDS: Readonly<Record<string, Kind>> = {
+  ...Object.fromEntries(CACHED.map((name) => [name, { isCached: true }])),
+  agent: { isCached: true, listed: "all" },
+  worker: { isCached: true, listed: "all" },
+  fact: { isCached: true, listed: "ofConversation" },
+  ctx: { isCached: true, listed: "ofConversation" },
+  config: { isCached: true, isRare: true },
+  journal: { isRare: true },
+  steps: { isPage: true },
+  tevs: { isPage: true },
+};
+
+const SLASH = 0x2f;
+const { charCodeAt } = String.prototype;
+
+/** A number for the first part of a key, which is unique for up to ten small letters. Cutting that part out would take longer than the read. */
+function codeOf(key: string): number {
+  const { length } = key;
+  let code = 0;
+  for (let i = 0; i < length; i++) {
+    const unit = charCodeAt.call(key, i);
+    if (unit === SLASH) break;
+    code = code * 32 + (unit & 31);
+  }
+  return code;
+}
+
+const BY_CODE: ReadonlyMap<number, Kind> = new Map(Object.entries(KINDS).map(([name, kind]) => [codeOf(name), kind]));
+const PLAIN: Kind = {};
+export const kindOf = (key: string): Kind => BY_CODE.get(codeOf(key)) ?? PLAIN;
