@@ -35,11 +35,11 @@ export function markedEnvironment(cluster: string, role: Role, more: Readonly<Re
 }
 
 /**
- * Limits V8's young generation to three parts of 4 MiB, instead of 16 MiB or more. These processes keep little and make much garbage: the limit saves a seventh
- * of a loaded cluster's memory and costs no speed. The operator's own value in NODE_OPTIONS wins.
+ * Limits V8's young generation to three parts of 16 MiB. It only grows so far under load. With 4 MiB, steps in flight outlive two collections, which costs a
+ * tenth more processor time. More than 16 MiB only takes memory. The operator's own value in NODE_OPTIONS wins.
  */
 function heapFlags(): readonly string[] {
-  return process.env.NODE_OPTIONS?.includes("--max-semi-space-size") ? [] : ["--max-semi-space-size=4"];
+  return process.env.NODE_OPTIONS?.includes("--max-semi-space-size") ? [] : ["--max-semi-space-size=16"];
 }
 
 function nodeEnvironment(plan: ClusterPlan, role: "coordinator" | "worker"): Record<string, string> {
