@@ -235,6 +235,13 @@ export function encodeCanonical(value: Canonical): Uint8Array {
   return taken();
 }
 
+/** Hashes a value's canonical form without copying it. `hash` must not keep the bytes, and must not encode. Throws {@link CanonicalError}. */
+export function hashCanonical(value: Canonical, hash: (bytes: Uint8Array) => string): string {
+  scratch.length = 0;
+  write(scratch, value, 0);
+  return hash(scratch.bytes.subarray(0, scratch.length));
+}
+
 /** Length in bytes of a value's canonical form. Throws {@link CanonicalError}. */
 export function canonicalLength(value: Canonical): number {
   scratch.length = 0;

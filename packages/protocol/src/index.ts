@@ -8,6 +8,7 @@ export {
   canonicalLength,
   encodeCanonical,
   encodeCanonicalPairs,
+  hashCanonical,
 } from "./canonical.ts";
 export { canonicalFacts } from "./canonical-facts.ts";
 export { decodeCanonical, decodeCanonicalKeys } from "./canonical-reader.ts";

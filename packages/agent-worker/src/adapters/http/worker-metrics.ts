@@ -30,8 +30,9 @@ export class PrometheusMetrics implements WorkerMetrics {
   private readonly stepSeconds = this.renamed("triad_worker_step_seconds", "triad_step_seconds", (name, renamed) =>
     this.histogram(name, `Time from a step's start in its thread to its end, whatever the outcome.${renamed}`, STEP_SECONDS, ["agent"]),
   );
-  private readonly mailbox = this.gauge("triad_mailbox_depth", "Steps that wait in the mailboxes of this worker's actors.");
-  private readonly flying = this.gauge("triad_worker_in_flight", "Steps that run in this worker.");
+  /** Each step changes these several times, so their gauges are set only for a scrape. */
+  private mailed = 0;
+  private flying = 0;
   private readonly fenced = this.renamed("triad_worker_fenced_writes_total", "triad_fenced_writes_total", (name, renamed) =>
     this.counter(
       name,
@@ -56,6 +57,8 @@ export class PrometheusMetrics implements WorkerMetrics {
     const read = (name: string, help: string, value: () => number): void => {
       const gauge: Gauge = new Gauge({ name, help, registers: [this.registry], collect: () => gauge.set(value()) });
     };
+    read("triad_mailbox_depth", "Steps that wait in the mailboxes of this worker's actors.", () => this.mailed);
+    read("triad_worker_in_flight", "Steps that run in this worker.", () => this.flying);
     read("triad_worker_threads", "Threads that run steps.", readings.threads);
     read("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
     this.renamed("triad_worker_state_bytes", "triad_agent_state_bytes", (name, renamed) =>
@@ -71,11 +74,11 @@ export class PrometheusMetrics implements WorkerMetrics {
   }
 
   mailboxDepth(depth: number): void {
-    this.mailbox.set(depth);
+    this.mailed = depth;
   }
 
   inFlight(count: number): void {
-    this.flying.set(count);
+    this.flying = count;
   }
 
   fencedWrites(count: number): void {
@@ -105,10 +108,6 @@ export class PrometheusMetrics implements WorkerMetrics {
 
   private counter(name: string, help: string, labelNames: string[] = []): Counter {
     return new Counter({ name, help, labelNames, registers: [this.registry] });
-  }
-
-  private gauge(name: string, help: string): Gauge {
-    return new Gauge({ name, help, registers: [this.registry] });
   }
 
   private histogram(name: string, help: string, buckets: number[], labelNames: string[] = []): Histogram {

@@ -6,7 +6,7 @@
  * C2: `prev` is the id of the previous event, or empty for the first. So the last id (the root) fixes the whole history.
  * C3: `id` is the SHA-256 of the canonical bytes of all other fields. Changing this form would break every stored chain; golden files protect it.
  */
-import { CanonicalError, encodeCanonical, type TranscriptEvent } from "@triad/protocol";
+import { CanonicalError, hashCanonical, type TranscriptEvent } from "@triad/protocol";
 
 /** SHA-256 in hex. */
 export type Sha256 = (bytes: Uint8Array) => string;
@@ -43,9 +43,9 @@ export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): str
   // Lists each field, so that a field added to the object later does not silently change the id.
   const { seq, prev, type, at, task, step, by, text, body, facts } = event;
   const all = { seq, prev, type, at, task, step, by, text, facts };
-  if (body === undefined) return sha256(encodeCanonical(all));
+  if (body === undefined) return hashCanonical(all, sha256);
   const { ref, bytes, chunks } = body;
-  return sha256(encodeCanonical({ ...all, body: { ref, bytes, chunks } }));
+  return hashCanonical({ ...all, body: { ref, bytes, chunks } }, sha256);
 }
 
 /** Returns the event as the next link of a chain. */

@@ -48,8 +48,7 @@ export function foldEvidence(
   share: number = EVIDENCE_SHARE,
 ): Float32Array {
   if (evidence === undefined) return current ?? new Float32Array(CONTEXT_DIM);
-  // A profile stays in memory for long, so it shares no buffer.
-  const result = share === PROFILE_SHARE ? new Float32Array(CONTEXT_DIM) : newVector(CONTEXT_DIM);
+  const result = newVector(CONTEXT_DIM);
   if (current === undefined) result.set(evidence);
   else for (let k = 0; k < CONTEXT_DIM; k++) result[k] = current[k]! + share * (evidence[k]! - current[k]!);
   return result;
