@@ -46,6 +46,8 @@ export function subjectsSuite(shared: () => TestCluster): void {
       ["owner", "raft.c1.control", "raft.c1.control"],
       ["worker", "worker.w1.inbox", "coordinator.c1.propose"],
       ["worker", "raft.c1.control", "raft.c1.control"],
+      ["worker", "checkpoint.0", "checkpoint.0"],
+      ["owner", "coordinator.c1.task", "coordinator.c1.task"],
       ["worker", "coordinator.c1.api", "task.t-1.events"],
     ] as const)("does not allow a %s to publish on %s or to subscribe to %s", async (role, published, heard) => {
       await using one = await PlainNats.connect(cluster.natsOf(role));
