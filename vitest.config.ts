@@ -32,6 +32,13 @@ class LongestFirst extends BaseSequencer {
 /** For tests that hang. Everything that a test waits for has its own shorter limit and error message. Long enough for a busy machine. */
 const timeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 
+/** For the processes that tests start. The tests themselves always import the source (scripts/suite/bundles.ts). */
+const { TESTS_NODE_OPTIONS } = process.env;
+const env = TESTS_NODE_OPTIONS === undefined ? {} : { NODE_OPTIONS: TESTS_NODE_OPTIONS };
+
+/** Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. */
+const experimental = { viteModuleRunner: false };
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -41,6 +48,8 @@ export default defineConfig({
           ...{
             ...timeouts,
             name: "cores",
+            env,
+            experimental,
             include: ALL,
             exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
             maxWorkers: 3,
@@ -54,6 +63,8 @@ export default defineConfig({
         test: {
           ...timeouts,
           name: "processes",
+          env,
+          experimental,
           include: PROCESSES,
           exclude: ["**/node_modules/**", ...EXPERIMENTS],
           maxWorkers: 3,

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { saveCompiledCode } from "@triad/testkit";
 import { adoption } from "./adoption.ts";
+import { bundleProcesses } from "./bundles.ts";
 import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { frameworks } from "./frameworks.ts";
@@ -54,11 +55,16 @@ async function leftOutTests(): Promise<readonly string[]> {
 }
 
 /** Runs the tests of the given projects of vitest.config.ts. */
-function vitest(root: string, projects: readonly string[], more: readonly string[] = []): Promise<Counts> {
+function vitest(root: string, projects: readonly string[], more: readonly string[] = [], env: NodeJS.ProcessEnv = {}): Promise<Counts> {
   return withScratch(async (folder) => {
     const report = join(folder, "vitest.json");
     const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
-    const exitCode = await runCommand("vitest", ["run", ...projects.flatMap((name) => ["--project", name]), ...reporters, ...more], root);
+    const exitCode = await runCommand(
+      "vitest",
+      ["run", ...projects.flatMap((name) => ["--project", name]), ...reporters, ...more],
+      root,
+      env,
+    );
     const { numPassedTests = 0, numFailedTests = 0 } = (readJson(report) ?? {}) as { numPassedTests?: number; numFailedTests?: number };
     return reconcile({ passed: numPassedTests, failed: numFailedTests }, exitCode);
   });
@@ -69,8 +75,10 @@ const tests: Part = {
   does: "vitest run: properties, scenarios, simulations, integration over a real nats-server and real processes",
   prepare: () => installMissing(NEEDING),
   run: async (root) => {
-    saveCompiledCode(join(root, "packages"), process.env);
-    return vitest(root, ["cores", "processes"], await leftOutTests());
+    const packages = join(root, "packages");
+    const options = `${process.env["NODE_OPTIONS"] ?? ""} ${await bundleProcesses(packages)}`.trim();
+    saveCompiledCode(packages, { ...process.env, NODE_OPTIONS: options });
+    return vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_NODE_OPTIONS: options });
   },
 };
 

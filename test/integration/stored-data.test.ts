@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { eventually, freePorts, marked, markedEnvironment, strike } from "@triad/testkit";
+import { eventually, freePorts, KEEP_COMPILED_CODE, marked, markedEnvironment, strike } from "@triad/testkit";
 import { afterAll, describe, expect, it } from "vitest";
 import { unmeant } from "../released/store/meant.ts";
 import { START_MS } from "./support/orders-cluster.ts";
@@ -46,7 +46,10 @@ async function saidOf(
 ): Promise<{ readonly said: string; readonly left: readonly number[] }> {
   const mark = randomUUID();
   const args = [join(folder, "check.ts"), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
-  const env = markedEnvironment(mark, folder === beside ? { NODE_OPTIONS: KEEP_ALL } : {});
+  const env = markedEnvironment(
+    mark,
+    folder === beside ? { ...KEEP_COMPILED_CODE, NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} ${KEEP_ALL}` } : {},
+  );
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   checks.set(mark, child);
   let said = "";

@@ -160,7 +160,8 @@ describe("triad bench and triad experiment", () => {
   });
 
   it("say that they need a checkout if they are installed elsewhere", async () => {
-    const installed = join(folder, "project", "node_modules", "@triad", "cli");
+    // Not below node_modules, where Node refuses TypeScript.
+    const installed = join(folder, "project", "installed", "@triad", "cli");
     cpSync(join(import.meta.dirname, "..", "src"), join(installed, "src"), { recursive: true });
     // A user's project with a folder of the same name must not be taken for the checkout.
     mkdirSync(join(folder, "project", "bench"));

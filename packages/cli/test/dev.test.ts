@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { TaskView } from "@triad/protocol";
-import { freePorts } from "@triad/testkit";
+import { freePorts, KEEP_COMPILED_CODE } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { taskLines } from "../src/tasks/dev-lines.ts";
 import { eventually } from "./eventually.ts";
@@ -52,7 +52,7 @@ async function dev(): Promise<{
   readonly end: (signal: NodeJS.Signals) => Promise<number | null>;
 }> {
   const child = spawn(process.execPath, [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data")], {
-    ...{ cwd: folder, env: cleanEnvironment({}), stdio: ["ignore", "pipe", "pipe"] },
+    ...{ cwd: folder, env: cleanEnvironment(KEEP_COMPILED_CODE), stdio: ["ignore", "pipe", "pipe"] },
   });
   running.add(child);
   let text = "";

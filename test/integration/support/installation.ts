@@ -54,9 +54,9 @@ export class Installation implements Disposable {
     }
   }
 
-  /** For processes of this installation. Both versions have the same paths, so each needs its own folder for compiled code. */
+  /** For processes of this installation. Both versions have the same paths, so each needs its own folder for compiled code. Both run their source. */
   get env(): Readonly<Record<string, string>> {
-    return { NODE_COMPILE_CACHE: join(this.folder, "packages/.compiled") };
+    return { NODE_COMPILE_CACHE: join(this.folder, "packages/.compiled"), NODE_OPTIONS: "" };
   }
 
   /** The entry file of the installed version. */
