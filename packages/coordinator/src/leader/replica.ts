@@ -242,6 +242,11 @@ export class Replica {
     return this.readers.whenApplied(this.backlog.read());
   }
 
+  /** Resolves when all committed keys, teams and settings are applied here. That takes time only if they came behind a backlog. */
+  whenSettled(): Promise<void> {
+    return this.readers.whenApplied(this.backlog.urgentIndex);
+  }
+
   /** See {@link IndexWaiters.whenApplied}. */
   whenApplied(index: number): Promise<void> {
     this.backlog.need(index);

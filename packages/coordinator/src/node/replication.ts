@@ -6,6 +6,7 @@ import { ClusterTime } from "../leader/cluster-status/cluster-time.ts";
 import { LogClock } from "../leader/log-clock.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 import { Replica } from "../leader/replica.ts";
+import { LATE_MS } from "../leader/storing/backlog.ts";
 import type { RaftBus, RaftDriverCallbacks, SoftStateReport } from "../log/driver/ports.ts";
 import { RaftDriver } from "../log/driver/raft-driver.ts";
 import { natsCheckpointBus } from "../nats/checkpoint-bus.ts";
@@ -14,6 +15,8 @@ import type { ConfigRecord } from "../rules/state/records.ts";
 import { sha256 } from "../sha256.ts";
 import type { LogUpkeep } from "./log-upkeep.ts";
 import type { Parts } from "./parts.ts";
+
+const CHUNK_GRACE_MS_MIN = 4 * LATE_MS;
 
 export function createClusterTime({ clock, metrics, log }: Parts, directory: MemberDirectory): ClusterTime {
   return new ClusterTime(
@@ -45,7 +48,8 @@ export function createReplica(
     replayedTo: parts.dataDir.log.lastIndex(),
     wanted: wantedOf(options),
     checkpointBus: natsCheckpointBus(parts.snapshotLink, subjectsOf(options.cluster), clock, () => metrics.framesDropped.inc("invalid")),
-    appliesAll: appliesAll === "1",
+    // A state that lags could miss the reference to a chunk until its grace is over.
+    appliesAll: appliesAll === "1" || (options.chunkGraceMs ?? Number.POSITIVE_INFINITY) < CHUNK_GRACE_MS_MIN,
     membersChanged: () => directory.refresh(),
   });
 }

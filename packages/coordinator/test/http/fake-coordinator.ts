@@ -215,6 +215,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   /** How often a request has made the coordinator apply its backlog. */
   catchUps = 0;
 
+  whenSettled(): Promise<void> {
+    return Promise.resolve();
+  }
+
   async catchUp(): Promise<void> {
     this.catchUps++;
   }

@@ -32,6 +32,8 @@ export class BusyCluster {
   /** What arrives of a checkpoint that the leader sends. */
   carry: (sent: SentCheckpoint) => SentCheckpoint | undefined = (sent) => sent;
   published = 0;
+  /** The followers learn of no commit meanwhile. */
+  isStalled = false;
   private readonly receivers = new Set<(sent: SentCheckpoint) => void>();
   private readonly tasks: string[] = [];
   private rounds = 0;
@@ -65,6 +67,7 @@ export class BusyCluster {
   commit(...commands: readonly Command[]): void {
     for (const command of commands) void this.leader.replica.propose(command);
     this.leader.release();
+    if (this.isStalled) return;
     const entries = this.leader.log.slice(this.delivered);
     this.delivered += entries.length;
     if (entries.length > 0) for (const { replica } of this.followers) replica.onCommitted(entries);

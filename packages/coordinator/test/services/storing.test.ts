@@ -96,6 +96,40 @@ describe("the followers of a busy cluster", () => {
     expectEqualInTheEnd(cluster);
   });
 
+  it("apply an entry that is not routine, also if its checkpoint has come before it", () => {
+    const cluster = storing();
+    const [one] = cluster.followers;
+    const kinds: string[] = [];
+    one.replica.onAdvanced(({ events }) => kinds.push(...events.map(({ kind }) => kind)));
+    const [before, { published }] = [stored(one), cluster];
+    cluster.work(450);
+    cluster.isStalled = true;
+    cluster.commit(registerWorker("w2", "b2", TEAM));
+    cluster.work(100);
+    expect([cluster.published, stored(one)]).toEqual([published + 1, before]);
+    cluster.isStalled = false;
+    cluster.work(100);
+    expect([kinds.includes("worker"), stored(one)]).toEqual([true, before + 1]);
+    expectEqualInTheEnd(cluster);
+  });
+
+  it("apply a backlog in slices, and let requests wait for what is not routine behind it", async () => {
+    const cluster = storing();
+    const [{ replica, clock, state }] = cluster.followers;
+    const end = replica.onAdvanced(() => {
+      clock.now += 4;
+    });
+    cluster.isStalled = true;
+    cluster.commit(registerWorker("w2", "b2", TEAM));
+    replica.onCommitted(cluster.leader.log.slice(-1));
+    const settled = replica.whenSettled().then(() => state.worker("w2")?.state);
+    await Promise.resolve();
+    expect(state.worker("w2")).toBeUndefined();
+    clock.turn();
+    end();
+    expect([await settled, replica.isStoring]).toEqual(["up", true]);
+  });
+
   it("apply their backlog before an election can begin, if the leader falls silent", () => {
     const cluster = storing();
     for (const { clock } of cluster.followers) clock.advance(160);

@@ -181,11 +181,12 @@ function addRequestHooks(
       throw new TriadError("TRIAD_BAD_REQUEST", "The Host header is missing.");
     const { host, origin } = request.headers;
     checkOrigin({ method: request.method, host, origin, isMcp: request.routeOptions.url === "/mcp" });
+    const { open, mayLag } = request.routeOptions.config;
+    if (open !== true) await reads.whenSettled();
     await checkAccess(request, guard);
     held.checked(reply.raw, () => checkAccess(request, guard));
     // Checked here and not in the handler, because otherwise the body would be validated first.
     if (request.is404) refuseUnknown(request, reply);
-    const { open, mayLag } = request.routeOptions.config;
     if (open !== true && mayLag !== true) await reads.catchUp();
   });
   server.setNotFoundHandler(refuseUnknown);

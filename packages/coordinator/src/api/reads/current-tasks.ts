@@ -6,13 +6,18 @@ import { type ReadTask, type TaskReply, type TaskView, TriadError } from "@triad
 import type { Replica } from "../../leader/replica.ts";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
+import { isLarge } from "../http/json-pieces.ts";
 import { TaskWaiters } from "../streams/task-waiters.ts";
 
 export interface CurrentTaskParts {
   readonly replica: Pick<Replica, "isStoring" | "onStoring" | "onAdvanced" | "catchUp" | "leader">;
   readonly clock: Clock;
   readonly messenger: Pick<Messenger, "readTask">;
-  readonly reads: { current(): Promise<unknown>; found(id: string): TaskRecord; task(id: string): Promise<TaskView> };
+  readonly reads: {
+    current(): Promise<unknown>;
+    found(id: string): TaskRecord;
+    task(id: string, readBody?: () => Promise<string>): Promise<TaskView>;
+  };
 }
 
 /** The leader waits at most this long for one request, because it does not learn that the client is gone. */
@@ -21,6 +26,8 @@ const LEADER_WAIT_MS = 10_000;
 const REPLY_MS = 1_000;
 /** Leaves room for the rest of a message. */
 const VIEW_BYTES_MAX = 900_000;
+
+const tooLarge = (): TriadError => new TriadError("TRIAD_FRAME_TOO_LARGE", "the task is too large for one message");
 
 export class CurrentTasks {
   private readonly parts: CurrentTaskParts;
@@ -34,22 +41,22 @@ export class CurrentTasks {
   }
 
   /** Answers when the task has ended, `waitMs` have passed or `signal` is aborted. */
-  async read(id: string, waitMs: number, signal: AbortSignal): Promise<TaskView> {
+  async read(id: string, waitMs: number, signal: AbortSignal, isCurrent = false): Promise<TaskView> {
     const { clock, replica } = this.parts;
     const endMs = clock.monotonicMs() + waitMs;
     for (;;) {
       const leftMs = signal.aborted ? 0 : Math.max(0, Math.floor(endMs - clock.monotonicMs()));
       const view = replica.isStoring
         ? await this.atLeader(id, Math.min(leftMs, LEADER_WAIT_MS), signal)
-        : await this.here(id, leftMs, signal);
+        : await this.here(id, leftMs, signal, isCurrent);
       if (view !== undefined) return view;
     }
   }
 
   /** Undefined if this follower has begun to store meanwhile. */
-  private async here(id: string, waitMs: number, signal: AbortSignal): Promise<TaskView | undefined> {
+  private async here(id: string, waitMs: number, signal: AbortSignal, isCurrent: boolean): Promise<TaskView | undefined> {
     const { reads, replica } = this.parts;
-    await reads.current();
+    if (!isCurrent) await reads.current();
     const isOpen = (): boolean => waitMs > 0 && reads.found(id).phase !== "ended";
     if (isOpen() && !replica.isStoring) await this.waiters.ended(id, waitMs, signal);
     return isOpen() && replica.isStoring ? undefined : reads.task(id);
@@ -85,8 +92,10 @@ export class CurrentTasks {
       const isOpen = (): boolean => waitMs > 0 && reads.found(task).phase !== "ended";
       if (isOpen()) await this.waiters.ended(task, Math.min(waitMs, LEADER_WAIT_MS), new AbortController().signal);
       if (isOpen()) return { kind: "task" };
-      const view = Buffer.from(JSON.stringify(await reads.task(task)));
-      if (view.length > VIEW_BYTES_MAX) throw new TriadError("TRIAD_FRAME_TOO_LARGE", "the task is too large for one message");
+      // Large texts are left to the follower. They would block the leader.
+      const whole = await reads.task(task, () => Promise.reject(tooLarge()));
+      const view = isLarge(whole) ? undefined : Buffer.from(JSON.stringify(whole));
+      if (view === undefined || view.length > VIEW_BYTES_MAX) throw tooLarge();
       return { kind: "task", view };
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;

@@ -98,6 +98,11 @@ export class Reads {
     return this.parts.replica.catchUp();
   }
 
+  /** See {@link Replica.whenSettled}. */
+  whenSettled(): Promise<void> {
+    return this.parts.replica.whenSettled();
+  }
+
   /** @throws TriadError TRIAD_TASK_NOT_FOUND */
   found(id: string): TaskRecord {
     const task = this.parts.state.task(id);
@@ -105,8 +110,8 @@ export class Reads {
     return task;
   }
 
-  async task(id: string): Promise<TaskView> {
-    const { state, readBody } = this.parts;
+  async task(id: string, readBody: ReadParts["readBody"] = this.parts.readBody): Promise<TaskView> {
+    const { state } = this.parts;
     const steps: StepRecord[] = [];
     let task = this.found(id);
     // More steps may be committed meanwhile.
@@ -122,9 +127,9 @@ export class Reads {
     return this.currentTasks.read(id, 0, new AbortController().signal);
   }
 
-  /** Like `currentTask`, but waits until the task has ended, `waitMs` have passed or `signal` is aborted. */
-  async taskWhenEnded(id: string, waitMs: number, signal: AbortSignal): Promise<TaskView> {
-    const view = await this.currentTasks.read(id, waitMs, signal);
+  /** Like `currentTask`, but waits until the task has ended, `waitMs` have passed or `signal` is aborted. `isCurrent`: the caller has waited for `current` or its own write. */
+  async taskWhenEnded(id: string, waitMs: number, signal: AbortSignal, isCurrent = false): Promise<TaskView> {
+    const view = await this.currentTasks.read(id, waitMs, signal, isCurrent);
     // To clients of the first release, any status other than `running` and `waiting` means that the task has ended.
     return view.status === "queued" ? { ...view, status: "running" } : view;
   }

@@ -109,7 +109,7 @@ export class Commands {
   async cancel(id: string, who: string): Promise<TaskView> {
     await this.write(cancellation(id, who));
     // The task ends once its work is undone. Whoever cancelled it need not wait for that.
-    return this.parts.reads.taskWhenEnded(id, UNDONE_SOON_MS, new AbortController().signal);
+    return this.parts.reads.taskWhenEnded(id, UNDONE_SOON_MS, new AbortController().signal, true);
   }
 
   /**

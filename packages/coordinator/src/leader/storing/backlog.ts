@@ -2,7 +2,8 @@
  * Decides when a committed entry is applied. Usually that is at once. In a busy cluster, a follower at which nobody reads holds routine entries back, and stores
  * the leader's checkpoint in their place. They are in its log either way, so nothing depends on that checkpoint: in any doubt, the follower applies them.
  *
- * B1: Entries are applied in order. A checkpoint is stored only if it follows this coordinator's last one, and its last entry is committed here.
+ * B1: Entries are applied in order. A checkpoint is stored only if it follows this coordinator's last one, and its last entry is committed here. It replaces only
+ * routine entries, because others also change what lies outside the state, such as the directory of members.
  * B2: All followers compute the first checkpoint in every CHECK_MS of log time themselves. So they notice a leader that keeps computing wrongly.
  * B3: While no entry comes, the backlog is applied. The leader may be gone, and the backlog must not delay its successor.
  * B4: A backlog is applied in slices, so that this coordinator keeps voting and acknowledging. Only a change of the members does not wait.
@@ -65,6 +66,7 @@ export class Backlog {
   private offers: SharedCheckpoint[] = [];
   /** Entries up to this index can't wait. */
   private neededTo = 0;
+  private urgent = 0;
   private follows = false;
   private isBusy = false;
   /** Listeners that need every entry. */
@@ -89,6 +91,11 @@ export class Backlog {
     return this.storing;
   }
 
+  /** The index of the last committed entry that is not routine. */
+  get urgentIndex(): number {
+    return this.urgent;
+  }
+
   onChange(listener: () => void): void {
     this.listeners.push(listener);
   }
@@ -100,9 +107,9 @@ export class Backlog {
     for (const entry of entries) {
       this.entries.push(entry);
       if (entry.type !== "EntryNormal") atOnce = this.entries.length;
-      if (entry.type !== "EntryNormal" || !isRoutineEntry(entry.data) || entry.index <= this.ports.replayedTo)
-        this.neededTo = Math.max(this.neededTo, entry.index);
+      if (entry.type !== "EntryNormal" || !isRoutineEntry(entry.data)) this.urgent = entry.index;
     }
+    this.neededTo = Math.max(this.neededTo, this.urgent, this.ports.replayedTo);
     this.work(atOnce);
   }
 
@@ -207,7 +214,12 @@ export class Backlog {
         break;
       }
       this.entries.shift();
-      apply(next);
+      try {
+        apply(next);
+      } catch (error) {
+        this.isStopped = true; // The process ends. Until then, no later entry may be applied.
+        throw error;
+      }
     }
     advanced();
     if (this.storing) this.cancelLook ??= clock.schedule(LOOK_MS, () => this.look());
@@ -229,7 +241,7 @@ export class Backlog {
         }
         const place = index - (this.entries[0]?.index ?? 0);
         const last = this.entries[place];
-        if (last?.index !== index || !exchange.isConfirmed(offer)) return;
+        if (last?.index !== index || this.urgent > state.applied.index || !exchange.isConfirmed(offer)) return;
         this.entries.splice(0, place + 1);
         adopt(offer, last.term);
       }
