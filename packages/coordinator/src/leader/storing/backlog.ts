@@ -107,9 +107,11 @@ export class Backlog {
     for (const entry of entries) {
       this.entries.push(entry);
       if (entry.type !== "EntryNormal") atOnce = this.entries.length;
-      if (entry.type !== "EntryNormal" || !isRoutineEntry(entry.data)) this.urgent = entry.index;
+      if (!isRoutineEntry(entry.data)) this.neededTo = Math.max(this.neededTo, entry.index);
+      // The empty entry of a new leader changes nothing that a request depends on.
+      if (entry.data.length > 0 && !isRoutineEntry(entry.data)) this.urgent = entry.index;
     }
-    this.neededTo = Math.max(this.neededTo, this.urgent, this.ports.replayedTo);
+    this.neededTo = Math.max(this.neededTo, this.ports.replayedTo);
     this.work(atOnce);
   }
 
