@@ -3,7 +3,7 @@
  * It may lack everything since the last checkpoint (rules/state/checkpoint.ts); a restart applies those entries again.
  *
  * - Reads see every committed write immediately, flushed or not.
- * - One lmdb transaction contains a checkpoint's writes and its index, so the file always holds Φ at some checkpoint.
+ * - An lmdb transaction contains whole checkpoints and their index, so the file always holds Φ at some checkpoint.
  * - Lists are in key order, whatever is cached or unflushed.
  */
 import { existsSync } from "node:fs";
@@ -213,7 +213,7 @@ export class StateStore extends StateReader {
     }
   }
 
-  /** Resolves when every checkpoint is on disk. They are written one after the other, each in one transaction. */
+  /** Resolves when every checkpoint is on disk. All that wait are written in one transaction. Otherwise they would pile up while a log is caught up with. */
   flush(): Promise<void> {
     if (this.unflushed.oldest === undefined) return Promise.resolve();
     this.flushing ??= this.flushAll();
@@ -222,10 +222,10 @@ export class StateStore extends StateReader {
 
   private async flushAll(): Promise<void> {
     try {
-      for (let part = this.unflushed.oldest; part !== undefined; part = this.unflushed.oldest) {
-        await this.write(part);
+      for (let parts = this.unflushed.waiting; parts.length > 0; parts = this.unflushed.waiting) {
+        await this.write(parts);
         // A snapshot may have replaced the state meanwhile.
-        if (this.unflushed.oldest === part) this.flushed(part);
+        for (const part of parts) if (this.unflushed.oldest === part) this.flushed(part);
       }
     } catch (error) {
       this.onFailure(error instanceof Error ? error : new Error(String(error)));
@@ -234,18 +234,20 @@ export class StateStore extends StateReader {
     }
   }
 
-  private async write({ checkpoint, records, forms }: CheckpointPart): Promise<void> {
+  private async write(parts: readonly CheckpointPart[]): Promise<void> {
     const { db } = this;
-    const { bytes, ends } = forms;
     // A batch is one transaction, which lmdb's own thread writes.
     await db.batch(() => {
-      let at = 0;
-      records.entries.forEach((written, key) => {
-        if (written === null) void db.remove(key);
-        else void db.put(key, bytes.subarray(ends[at], ends[at + 1]));
-        at += 2;
-      });
-      void db.put(APPLIED_KEY, encodeCanonical({ ...checkpoint }));
+      for (const { checkpoint, records, forms } of parts) {
+        const { bytes, ends } = forms;
+        let at = 0;
+        records.entries.forEach((written, key) => {
+          if (written === null) void db.remove(key);
+          else void db.put(key, bytes.subarray(ends[at], ends[at + 1]));
+          at += 2;
+        });
+        void db.put(APPLIED_KEY, encodeCanonical({ ...checkpoint }));
+      }
     });
     // Reads see a write once it is committed. The log may only drop it once it is flushed.
     await db.flushed;

@@ -75,6 +75,11 @@ export class UnflushedWrites {
     this.gathering = new GroupedMap();
   }
 
+  /** The checkpoints that are not on disk yet, oldest first. */
+  get waiting(): readonly CheckpointPart[] {
+    return [...this.saving];
+  }
+
   /** The next checkpoint to write to disk, or undefined if all are there. */
   get oldest(): CheckpointPart | undefined {
     return this.saving[0];
