@@ -12,7 +12,7 @@ const STATUS_ROUNDS = 10;
 const WIDTH = 7;
 export const TEAM: TeamManifest = { ...manifest(), agents: manifest().agents.map((agent) => ({ ...agent, concurrency: 64 })) };
 
-/** Each step lists the workers. That must not search through thousands of records. */
+/** Each step lists the workers, and each new task its facts. That must not search through thousands of records. */
 class BusyState extends TestState {
   constructor(level: number) {
     super();
@@ -20,6 +20,7 @@ class BusyState extends TestState {
   }
 
   override list(prefix: string): ReadonlyMap<string, StateRecord> {
+    if (prefix.startsWith("fact/") && this.conversation(prefix.split("/")[1] ?? "")?.factNames === 0) return new Map();
     if (prefix !== keys.workers) return super.list(prefix);
     return new Map(["w1", "w2"].flatMap((id) => this.worker(id) ?? []).map((worker) => [keys.worker(worker.id), worker]));
   }

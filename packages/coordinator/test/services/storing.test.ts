@@ -3,14 +3,19 @@ import { isRoutineEntry } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CHECK_MS, LATE_MS, PAUSE_MS, READER_MS } from "../../src/leader/storing/backlog.ts";
+import { hashWrites } from "../../src/rules/state/checkpoint.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { AgentRecord } from "../../src/rules/state/records.ts";
-import { registerWorker } from "../state/memory-state.ts";
+import { registerWorker, sha256 } from "../state/memory-state.ts";
 import { BusyCluster, TEAM } from "./busy-cluster.ts";
 import type { SingleCoordinator } from "./single-coordinator.ts";
 
 const stored = ({ checkpoints }: SingleCoordinator): number => checkpoints.filter((how) => how === "stored").length;
 const lag = ({ leader }: BusyCluster, { state }: SingleCoordinator): number => leader.state.applied.index - state.applied.index;
+
+/** A hash of all records. Comparing thousands of them one by one would take most of the time. */
+const contentOf = ({ records }: SingleCoordinator["state"]): string =>
+  hashWrites("", 0, new Map([...records.keys()].sort().map((key) => [key, records.get(key)])), sha256).hash;
 
 /** The followers are in the middle of a backlog. */
 function storing(): BusyCluster {
@@ -27,7 +32,7 @@ function expectEqualInTheEnd(cluster: BusyCluster): void {
   const { leader } = cluster;
   for (const { state, replica, ended } of cluster.followers) {
     expect([state.applied, state.checkpoint, ended]).toEqual([leader.state.applied, leader.state.checkpoint, leader.ended]);
-    expect(state.records).toEqual(leader.state.records);
+    expect(contentOf(state)).toBe(contentOf(leader.state));
     expect(replica.index.heldBy("w1")).toEqual(leader.replica.index.heldBy("w1"));
     expect(replica.isStoring).toBe(false);
   }
@@ -141,7 +146,7 @@ describe("the followers of a busy cluster", () => {
     const [next] = cluster.followers;
     next.replica.onSoftState({ leader: 1, role: "StateLeader", term: 2 });
     next.replica.onCommitted([{ index: cluster.leader.state.applied.index + 1, term: 2, type: "EntryNormal", data: new Uint8Array(0) }]);
-    expect([next.replica.leads, next.state.records]).toEqual([true, cluster.leader.state.records]);
+    expect([next.replica.leads, contentOf(next.state)]).toEqual([true, contentOf(cluster.leader.state)]);
   });
 
   it("apply all entries for half a minute if checkpoints don't arrive", () => {
