@@ -34,7 +34,9 @@ const natsUrl = (password: string): string => `nats://${USER}:${password}@127.0.
 
 beforeAll(async () => {
   nats = await NatsServer.start({ config: `authorization { users = [{ user: "${USER}", password: "${PASSWORD}" }] }` });
-  cluster = await startOrders({ nats: natsUrl(PASSWORD), workers: 1 });
+  // A test looks for leaks. A young generation that grows would look like one.
+  const env = { NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --max-semi-space-size=4` };
+  cluster = await startOrders({ nats: natsUrl(PASSWORD), workers: 1, env });
   orders = new Orders(cluster);
   survivor = await orders.submit("walking", { hops: 60, waitMs: 20_000 });
 }, START_MS);

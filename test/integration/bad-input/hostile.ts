@@ -19,8 +19,8 @@ import { PlainNats } from "../support/plain-nats.ts";
 
 const REQUESTS_A_ROUTE = 15;
 const FRAMES = 3_000;
-/** Growth that is normal for such a process in this time: caches, the young generation, and the heap between two full collections. */
-const GROWN_MB_MAX = 132;
+/** Growth that is normal for such a process in this time: caches, and the heap between two full collections. */
+const GROWN_MB_MAX = 96;
 
 const rssMb = (pid: number): number => Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1024;
 

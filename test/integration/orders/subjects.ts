@@ -136,8 +136,8 @@ export function subjectsSuite(shared: () => TestCluster): void {
       // In the task's own entry if a worker was free at that moment, else in a later one.
       expect(own()[0]?.index).toBeGreaterThanOrEqual(commitIndex);
       const indexes = commits.heard.map(({ index }) => index);
-      // Entries that are applied together are published as one commit.
-      expect(Math.max(...indexes)).toBeGreaterThanOrEqual(commitIndex);
+      // Entries that are applied together are published as one commit, and their decisions have its index.
+      expect(indexes).toEqual(expect.arrayContaining(own().map(({ index }) => index)));
       expect(indexes).toEqual([...new Set(indexes)].toSorted((a, b) => a - b));
       // Published after the commit, so a listener finds it applied at the leader.
       const { http } = await orders.leader();

@@ -148,8 +148,8 @@ function judgeLeader(views: readonly ClusterView[]): Finding {
   );
 }
 
-/** More than lie between two checkpoints. A follower that stores them is behind by up to one. */
-const LAG_LARGE = 5_000;
+/** About one second's entries at full load. */
+const LAG_LARGE = 2_000;
 
 function judgeLag(views: readonly ClusterView[]): Finding {
   const own = views.flatMap(({ coordinators }) => coordinators.filter(({ role }) => role !== "down"));

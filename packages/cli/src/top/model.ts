@@ -57,8 +57,8 @@ export interface TopModel {
 }
 
 const MS = 1_000;
-/** More entries than lie between two checkpoints. A smaller lag is normal. */
-const LAG_LARGE = 5_000;
+/** About one second's entries at full load. A smaller lag is normal. */
+const LAG_LARGE = 2_000;
 
 /** `before` is the previous snapshot. The first snapshot has none, and so no rates. */
 export function topModel(before: Look | undefined, now: Look): TopModel | undefined {

@@ -24,8 +24,8 @@ const ROUTINE: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
 
 export const isRoutine = ({ type }: Command): boolean => ROUTINE.has(type);
 
-/** The cluster is busy if a checkpoint had this many commands, which is about a second's. Below, applying takes a few per cent of a core. */
-export const BUSY_COMMANDS = 256;
+/** The cluster is busy if a checkpoint had this many commands. A checkpoint covers a second at most. Below, applying takes a few per cent of a core. */
+const BUSY_COMMANDS = 256;
 /** With more bytes per command, sending a checkpoint takes longer than computing it. */
 const COMMAND_BYTES_MAX = 4_096;
 /** B2 */

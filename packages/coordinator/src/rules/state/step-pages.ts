@@ -27,8 +27,25 @@ export function addStep(tx: Records, task: string, conversation: string, event: 
       : { ...(output === event.text ? {} : { output }), members, ...(verdict === undefined ? {} : { verdict }) };
   const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
   const { startedAt, finishedAt, version = null } = step;
-  // biome-ignore format: a line for each field would hide the list
-  const row: StepRow = [n, event.seq, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, used, view, startedAt, finishedAt, version, rare];
+  const row: StepRow = [
+    n,
+    event.seq,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences,
+    outcome,
+    requires,
+    routing,
+    agreement,
+    used,
+    view,
+    startedAt,
+    finishedAt,
+    version,
+    rare,
+  ];
   const key = pageKey(task, n);
   const earlier = n % PAGE_STEPS === 1 ? [] : (pageAt(tx, key)?.rows ?? []);
   tx.put(key, { conversation, rows: [...earlier, row] });
@@ -43,8 +60,25 @@ export function readStep(state: Pick<Records, "get">, task: string, n: number): 
   if (event === undefined) throw new Error(`step ${n} of task ${task} has no event in its transcript`);
   const usage = { tokensIn: used[0], tokensOut: used[1], costUsd: used[2] };
   const { text: output, facts } = event;
-  // biome-ignore format: as above
-  const step: { -readonly [K in keyof Step]: Step[K] } = { n, agent, worker, attempt, start, fences, outcome, output, facts, requires, routing, agreement, usage, view, startedAt, finishedAt, members: null };
+  const step: { -readonly [K in keyof Step]: Step[K] } = {
+    n,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences,
+    outcome,
+    output,
+    facts,
+    requires,
+    routing,
+    agreement,
+    usage,
+    view,
+    startedAt,
+    finishedAt,
+    members: null,
+  };
   if (row[15] !== null) step.version = row[15];
   return row[16] === null ? step : { ...step, ...row[16] };
 }
