@@ -112,7 +112,7 @@ const lintCases: readonly LintCase[] = [
     'import { client } from "@triad/client";\nexport const other = client;',
   ),
   inPure("apply uses no logarithm", "state/logarithm", "plugin", "export const weight = (share: number): number => Math.log(share);"),
-  inPure("apply uses no power", "transition/power", "plugin", "export const square = (of: number): number => of ** 2;"),
+  inPure("apply uses no power", "transcript/power", "plugin", "export const square = (of: number): number => of ** 2;"),
   {
     wall: "a service imports no adapter",
     file: `${SERVICES}/service-adapter.ts`,

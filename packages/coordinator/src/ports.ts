@@ -77,7 +77,7 @@ export interface ServiceMetrics {
   applied(index: number): void;
   fencedWrite(): void;
   checkpoint(how: "computed" | "stored"): void;
-  /** `secantSquare` is explained in rules/transition/secant.ts. */
+  /** `secantSquare` is explained in protocol/src/negotiation/secant.ts. */
   negotiated(agreement: number, rejected: string | null, secantSquare: number): void;
   team(agents: readonly string[], alpha: number, lipschitzBound: number): void;
 }

@@ -6,7 +6,7 @@ import { type AtAlpha, type Boundaries, type Counter, growthErrorOf, type Policy
 const GRAPHS_MIN = 20;
 const GROWTH_ERROR_MAX = 1e-6;
 const BOUNDARY_ERROR_MAX = 0.02;
-/** Slightly more than the unit ball's radius, to allow for float32 rounding (rules/transition/negotiation.ts). */
+/** Slightly more than the unit ball's radius, to allow for float32 rounding (protocol/src/negotiation/negotiation.ts). */
 const NORM_MAX = 1.001;
 
 export function checksOf(

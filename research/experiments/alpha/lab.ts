@@ -36,7 +36,7 @@ export interface Run {
   readonly seen: number[];
 }
 
-/** The share of new evidence that E takes if there was none before (rules/transition/evidence.ts). */
+/** The share of new evidence that E takes if there was none before (protocol/src/negotiation/evidence.ts). */
 export const EVIDENCE_SHARE = 0.25;
 /** The step size for `prepare`, too small to change any float. */
 const STANDSTILL = 1e-300;

@@ -2,7 +2,7 @@
  * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (rules/transition) without
  * a cluster, because a cluster's apply never reads an old state.
  */
-import { type TransitionField, transitionStep, type Vector } from "../../../packages/coordinator/src/rules/transition/transition-step.ts";
+import { type TransitionField, transitionStep, type Vector } from "../../../packages/protocol/src/negotiation/transition-step.ts";
 import { LAMBDA, type Weights } from "./graphs.ts";
 
 type State = readonly Vector[];

@@ -94,13 +94,13 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "infinite contexts of an unsafe team stored",
-    file: "packages/coordinator/src/rules/transition/negotiation.ts",
+    file: "packages/protocol/src/negotiation/negotiation.ts",
     find: 'if (!(square <= Number.MAX_VALUE)) return "nonFinite";',
     replace: 'if (!(square <= Number.MAX_VALUE)) return stepPolicy === "unsafe" ? null : "nonFinite";',
   },
   {
     name: "alpha of an unsafe team limited",
-    file: "packages/coordinator/src/rules/transition/team-weights.ts",
+    file: "packages/protocol/src/negotiation/team-weights.ts",
     find: '(alpha <= alphaMax || stepPolicy === "unsafe")) return { ok: true, alpha };',
     replace: '(alpha <= alphaMax || stepPolicy === "unsafe")) return { ok: true, alpha: alpha <= alphaMax ? alpha : alphaMax };',
   },

@@ -1,8 +1,7 @@
 /** Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can take any more are ended. */
 import type { AgentManifest, SkillStatistics, TeamManifest } from "@triad/protocol";
+import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { initialStatistics } from "../routing/statistics.ts";
-import { declaredBound } from "../transition/declared-graph.ts";
-import { resolveAlpha } from "../transition/team-weights.ts";
 import type { Application } from "./application.ts";
 import { unservable } from "./candidates.ts";
 import { keys } from "./keys.ts";

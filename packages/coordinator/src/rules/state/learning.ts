@@ -3,9 +3,8 @@
  * worker, a cancelled task and a missed deadline teach nothing.
  */
 import { CONTEXT_DIM, floatsFromBytes, floatsToBytes, limits, type Requirements, type SkillStatistics } from "@triad/protocol";
+import { foldEvidence, negotiate, PROFILE_SHARE, settledEvidence, type TeamMember } from "@triad/protocol/negotiation";
 import { observeCommitted, observeFailed, observeQuality, type StepMeasure, skillShares } from "../routing/statistics.ts";
-import { foldEvidence, PROFILE_SHARE, settledEvidence } from "../transition/evidence.ts";
-import { negotiate, type TeamMember } from "../transition/negotiation.ts";
 import type { Application } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { AgentRecord, ContextRecord, ConversationRecord, TeamRecord } from "./records.ts";

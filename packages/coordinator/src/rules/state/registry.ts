@@ -10,7 +10,7 @@ import {
   type TeamManifest,
   type WorkerLost,
 } from "@triad/protocol";
-import { resolveAlpha } from "../transition/team-weights.ts";
+import { resolveAlpha } from "@triad/protocol/negotiation";
 import { type Application, ok, refused } from "./application.ts";
 import { noteHistory } from "./history.ts";
 import { openTasks } from "./install-team.ts";

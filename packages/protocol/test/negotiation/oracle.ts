@@ -2,8 +2,8 @@
  * Reference values for the tests of the transition: the energy J, the closed-form fixed point and the largest eigenvalues, each computed in a second
  * way.
  */
-import type { TeamWeights } from "../../src/rules/transition/team-weights.ts";
-import type { Vector } from "../../src/rules/transition/transition-step.ts";
+import type { TeamWeights } from "../../src/negotiation/team-weights.ts";
+import type { Vector } from "../../src/negotiation/transition-step.ts";
 
 export type State = readonly Vector[];
 

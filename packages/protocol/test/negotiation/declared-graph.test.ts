@@ -1,11 +1,12 @@
 /** An experiment's graph and the secant of moves, compared with explicitly computed matrices. */
-import type { NegotiationExperiment } from "@triad/protocol";
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { declaredBound, declaredWeights } from "../../src/rules/transition/declared-graph.ts";
-import { type NegotiationSettings, negotiate } from "../../src/rules/transition/negotiation.ts";
-import { secantSquare, soloSecantSquare } from "../../src/rules/transition/secant.ts";
-import { transitionStep } from "../../src/rules/transition/transition-step.ts";
+import type { NegotiationExperiment } from "../../src/index.ts";
+import { declaredBound, declaredWeights } from "../../src/negotiation/declared-graph.ts";
+import { type NegotiationSettings, negotiate } from "../../src/negotiation/negotiation.ts";
+import { secantSquare, soloSecantSquare } from "../../src/negotiation/secant.ts";
+import { transitionStep } from "../../src/negotiation/transition-step.ts";
 import { fieldMatrix, randomState, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
 
 const names = ["a", "b", "c", "d"];

@@ -1,8 +1,9 @@
 /** Whatever a worker sends, the evidence stays finite and inside the unit ball. Valid evidence moves as a convex average. */
-import { CONTEXT_DIM, embedText, quantiseScaled } from "@triad/protocol";
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { EVIDENCE_SHARE, foldEvidence, PROFILE_SHARE, settledEvidence } from "../../src/rules/transition/evidence.ts";
+import { CONTEXT_DIM, embedText, quantiseScaled } from "../../src/index.ts";
+import { EVIDENCE_SHARE, foldEvidence, PROFILE_SHARE, settledEvidence } from "../../src/negotiation/evidence.ts";
 import { squaredNorm } from "./oracle.ts";
 
 const bytes = fc.uint8Array({ minLength: CONTEXT_DIM, maxLength: CONTEXT_DIM });

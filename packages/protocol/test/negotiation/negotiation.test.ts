@@ -1,8 +1,8 @@
 /** The negotiated transition as apply calls it: who moves, by how much, what is stored, and what is refused. */
 import { createHash } from "node:crypto";
-import { CONTEXT_DIM } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { CONTEXT_DIM } from "../../src/index.ts";
 import {
   agreementOf,
   CONTEXT_NORM_SQUARE_MAX,
@@ -10,8 +10,8 @@ import {
   negotiate,
   ROUNDS,
   type TeamMember,
-} from "../../src/rules/transition/negotiation.ts";
-import { resolveAlpha } from "../../src/rules/transition/team-weights.ts";
+} from "../../src/negotiation/negotiation.ts";
+import { resolveAlpha } from "../../src/negotiation/team-weights.ts";
 import { ballVector, seeded, squaredDistance, squaredNorm, uniformFixedPoint } from "./oracle.ts";
 
 const SETTINGS: NegotiationSettings = { alpha: 0.45 / 2.2, lambda: 1, beta: 0.2, weights: "uniform", stepPolicy: "reject" };

@@ -9,7 +9,7 @@
  * once.
  * N3: The order of members does not matter, except for the rounding of sums.
  */
-import { CONTEXT_DIM, type NegotiationExperiment } from "@triad/protocol";
+import { CONTEXT_DIM, type NegotiationExperiment } from "../triple.ts";
 import { declaredBound, declaredWeights } from "./declared-graph.ts";
 import { newVector } from "./new-vector.ts";
 import { secantSquare, soloSecantSquare } from "./secant.ts";

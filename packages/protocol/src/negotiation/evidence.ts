@@ -4,7 +4,7 @@
  *
  * Invariant: whatever a worker sends, the result is finite and ‖E‖ ≤ 1 (up to float32 rounding).
  */
-import { CONTEXT_DIM } from "@triad/protocol";
+import { CONTEXT_DIM } from "../triple.ts";
 import { newVector } from "./new-vector.ts";
 
 /** The weight of a new step in the average. An agent's evidence covers about its last four steps in a conversation. */

@@ -1,8 +1,9 @@
 /** Weights, and the bound for the step size: properties over random teams, and every result of `resolveAlpha`. */
-import type { NegotiationManifest } from "@triad/protocol";
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lipschitzBound, resolveAlpha, trustWeights, uniformWeights } from "../../src/rules/transition/team-weights.ts";
+import type { NegotiationManifest } from "../../src/index.ts";
+import { lipschitzBound, resolveAlpha, trustWeights, uniformWeights } from "../../src/negotiation/team-weights.ts";
 import { fieldMatrix, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
 
 const unit = fc.double({ min: 0, max: 1, noNaN: true });
