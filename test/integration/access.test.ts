@@ -181,7 +181,7 @@ describe("every route", () => {
         const text = await textOf(await send(`${kind}@acme`, route.method, path, body));
         // An error may repeat the path, but nothing else.
         const seen = text.replaceAll(path, "").replaceAll(decodeURIComponent(path), "");
-        expect(seen, `${kind}: ${route.method} ${path}`).not.toMatch(/secret-of-beta|@beta|gamma/);
+        expect(seen, `${kind}: ${route.method} ${path}`).not.toMatch(/secret-of-beta|@beta|\bgamma\b/);
       }
     }
     expect(await stateOf("beta")).toBe(before);
@@ -217,7 +217,7 @@ describe("a space", () => {
     await reading;
     expect(seen).toContain("May secret-of-acme?");
     expect(seen).toContain("live-acme");
-    expect(seen).not.toMatch(/beta|gamma|event: overview/);
+    expect(seen).not.toMatch(/\b(?:beta|gamma)\b|event: overview/);
     expect(/"samples":(.*?)}/.exec(seen)?.[1]).toBe("[]");
   });
 

@@ -201,9 +201,9 @@ describe("the view of the agents", () => {
 
   it("shows the first hundred agents of a large team, and finds others by name", async () => {
     await using h = played();
-    const one = h.api.agent("hotels");
+    const one = await h.api.agent("hotels");
     const names = Array.from({ length: 10_000 }, (_, n) => `agent-${n}`);
-    h.api.agents = ({ limit = names.length, like = "" } = {}) => {
+    h.api.agents = async ({ limit = names.length, like = "" } = {}) => {
       const found = names.filter((name) => name.includes(like));
       return { agents: found.slice(0, limit).map((id) => ({ ...one, id })), total: found.length };
     };

@@ -314,7 +314,7 @@ export interface Turn {
   readonly transcript: readonly TranscriptEvent[];
   /** The skills that were asked for when this agent was chosen: skill → weight. */
   readonly requires: Requirements;
-  /** The agent's context vector in this conversation (C of its triple). All zeros before its first step there. */
+  /** The agent's context vector (C of its triple), as the steps in `transcript` negotiated it. All zeros if there are none. Computed when it is read. */
   readonly context: Float32Array;
   /** Fires when the task is cancelled, the step times out, or the worker stops. */
   readonly signal: AbortSignal;

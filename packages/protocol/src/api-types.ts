@@ -702,7 +702,7 @@ export interface StepDetailView {
   };
   readonly facts: Readonly<Record<string, Json>>;
   readonly routing: RoutingDecision;
-  /** How far the team's contexts agreed after the step, from 0 to 1. For a vote: the answer's share of the votes. */
+  /** How far the contexts of the task's agents agreed after the step, from 0 to 1. For a vote: the answer's share of the votes. */
   readonly agreement: number;
   /** Tokens and cost of its model calls, by the prices that the agent declares. */
   readonly usage: Usage;
@@ -750,7 +750,7 @@ export interface StepView {
   };
   readonly facts: Readonly<Record<string, Json>>;
   readonly routing: RoutingDecision;
-  /** How far the team's contexts agreed after the step, from 0 to 1. For a vote: the answer's share of the votes. */
+  /** How far the contexts of the task's agents agreed after the step, from 0 to 1. For a vote: the answer's share of the votes. */
   readonly agreement: number;
   /** Tokens and cost of its model calls, by the prices that the agent declares. */
   readonly usage: Usage;
@@ -1051,7 +1051,7 @@ export interface TaskView {
   readonly facts: Readonly<Record<string, Json>>;
   /** One entry per committed step. */
   readonly steps: readonly StepView[];
-  /** How far the contexts of the team's agents agree. After a vote: the answer's share of the votes. */
+  /** How far the contexts of the task's agents agree. After a vote: the answer's share of the votes. */
   readonly agreement?: number;
   readonly verdict?: Verdict;
   /** Present if an ensemble ended at its deadline with only a quorum: the missing members. */

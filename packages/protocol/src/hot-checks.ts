@@ -192,6 +192,11 @@ function isEvent(value: unknown): boolean {
   );
 }
 
+/** The terms of a team with uniform weights. */
+function isTerms(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 4 && value.every((term, i) => (i < 3 ? isWithin(term, Number.MAX_VALUE) : term === null));
+}
+
 const BODY_FIELDS = 9;
 
 /** The body of a dispatch without recorded effects. */
@@ -201,6 +206,7 @@ export function isDispatchBody(value: unknown): value is DispatchBody {
     ["deadlineAt", (at) => isWhole(at)],
     ["budgetLeftUsd", (left) => isWithin(left, limits.BUDGET_USD_MAX)],
     ["level", (level) => isWhole(level)],
+    ["terms", isTerms],
   ]);
   return (
     more >= 0 &&

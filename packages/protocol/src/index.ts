@@ -123,6 +123,7 @@ export {
   MEANING_DIM,
   type NegotiationExperiment,
   type NegotiationManifest,
+  type NegotiationTerms,
   type PromptManifest,
   type RetryManifest,
   ROUTING_AGENT,

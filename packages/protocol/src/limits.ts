@@ -128,6 +128,8 @@ export const LESSONS_MAX = 256;
 export const PROTOTYPES_MAX = 16;
 /** Feedback request ids kept per task, so that a repeated request has no effect. */
 export const FEEDBACK_KEPT = 8;
+/** An agent's profile is the mean evidence of this many of its latest steps. */
+export const PROFILE_STEPS = 8;
 /** Members of a conversation that take part in the negotiation: the latest ones. */
 export const TEAM_MEMBERS_MAX = 8;
 /** For experiments: rounds per commit, and edges in the graphs of all conversations. */

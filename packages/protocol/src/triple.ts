@@ -76,6 +76,11 @@ const negotiation = z.object({
 });
 export interface NegotiationManifest extends Shape<typeof negotiation> {}
 
+const term = z.number().min(0).max(Number.MAX_VALUE);
+export const termsSchema: z.ZodType<NegotiationTerms> = z.tuple([term, term, term, share.nullable()]);
+/** The settings by which an agent negotiates in one step. `trust` is its mean quality, or null if all members have the same weight. */
+export type NegotiationTerms = readonly [alpha: number, lambda: number, beta: number, trust: number | null];
+
 export const manifestSchema = z.object({
   name: token,
   skills: list(token, limits.SKILLS_MAX),

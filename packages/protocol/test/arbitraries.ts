@@ -525,6 +525,8 @@ export const dispatchBody: fc.Arbitrary<DispatchBody> = record<DispatchBody>(
     eventsTotal: whole,
     root: text(),
     context: fc.oneof(fc.constant(new Uint8Array(0)), vector(CONTEXT_DIM * 4)),
+    terms: fc.tuple(share, share, share, fc.oneof(share, fc.constant(null))),
+    trust: dictionary(name, share),
     deadlineAt: whole,
     budgetLeftUsd: share,
     ensemble: fc.boolean(),
@@ -539,7 +541,7 @@ export const dispatchBody: fc.Arbitrary<DispatchBody> = record<DispatchBody>(
     }),
     joins: fc.record({ aggregate: fc.constantFrom("merge", "judge"), agents: fc.array(token, { maxLength: 3 }) }),
   },
-  ["deadlineAt", "budgetLeftUsd", "effects", "openEffects", "level", "undoes", "choice", "joins"],
+  ["terms", "trust", "deadlineAt", "budgetLeftUsd", "effects", "openEffects", "level", "undoes", "choice", "joins"],
 );
 
 const atLeastOne = fc.integer({ min: 1 });

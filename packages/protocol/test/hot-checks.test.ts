@@ -122,6 +122,7 @@ describe("the hand-written checks", () => {
     const contents = { input: "in", requires: { passing: 1 }, since: 0, facts: { area: 1 }, events: [event], eventsTotal: 1, root: "a" };
     const body = { ...contents, context: Buffer.alloc(1024), deadlineAt: 5, budgetLeftUsd: 0.5, ensemble: false };
     expect(isDispatchBody(body)).toBe(true);
+    expect(isDispatchBody({ ...body, context: Buffer.alloc(0), terms: [0.2, 1, 0.2, null] })).toBe(true);
     expect(Object.getPrototypeOf(body.context)).toBe(Uint8Array.prototype);
     const place = {
       no: 9,

@@ -1,5 +1,6 @@
 /** The step runner with a manual clock: each dispatch has exactly one outcome, whatever the step does. */
 import { CONTEXT_DIM, floatsToBytes, limits, TriadError } from "@triad/protocol";
+import { contextAfter } from "@triad/protocol/negotiation";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
 import { type AgentConfig, defineAgent, defineTeam, type Turn } from "../../src/index.ts";
@@ -388,6 +389,17 @@ describe("the turn of a step", () => {
     const read: Step = (turn) => turn.finish({ output: `${turn.context.length} ${turn.context[5]}` });
     expect(await outcomeOf(read, { context: floatsToBytes(context) })).toMatchObject({ output: `${CONTEXT_DIM} ${5 / 1024}` });
     expect(await outcomeOf(read)).toMatchObject({ output: `${CONTEXT_DIM} 0` });
+  });
+
+  test("computes the context from its transcript if the dispatch has terms, and then sends no evidence", async () => {
+    const events = chainOf([{ by: "b", text: "a room for two" }]);
+    const terms = [0.2, 1, 0.2, null] as const;
+    const read: Step = (turn) => turn.finish({ output: turn.context.join() });
+    const outcome = await outcomeOf(read, { events, eventsTotal: 1, root: events[0]?.id ?? "", terms });
+    const wanted = contextAfter(events, "a", terms);
+    expect(Math.hypot(...wanted)).toBeGreaterThan(0.5);
+    expect(outcome).toMatchObject({ output: wanted.join() });
+    expect(outcome).not.toHaveProperty("evidence");
   });
 
   test("renders the prompt, and the outcome reports what the view showed", async () => {

@@ -3,7 +3,6 @@
  * The dispatcher itself remembers only what it last sent, so a new leader compares heartbeats with Φ instead of replaying anything.
  */
 import {
-  CONTEXT_DIM,
   type DispatchBody,
   type DispatchItem,
   encodeDispatchBody,
@@ -14,11 +13,13 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import type { Clock, Messenger } from "../ports.ts";
+import { storesContexts } from "../rules/released/older-levels.ts";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
 import { keys } from "../rules/state/keys.ts";
-import type { AgentRecord, Budget, ConversationRecord, Member, TaskRecord } from "../rules/state/records.ts";
+import type { Budget, ConversationRecord, Member, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
+import { contextFor } from "./dispatched-context.ts";
 import { factsByAge } from "./facts-by-age.ts";
 import type { Held, LiveIndex } from "./live/live-index.ts";
 import { choiceOf } from "./router/doubt.ts";
@@ -57,6 +58,8 @@ export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
   private readonly numbers = new Map<string, number>();
+  /** Worker → its token, if its heartbeats say that it computes contexts itself. */
+  private readonly negotiating = new Map<string, number>();
   private readonly sent = new Map<number, Sent>();
   private readonly transcripts = new SentTranscripts();
   private readonly due = new Map<string, Set<number>>();
@@ -70,6 +73,7 @@ export class Dispatcher {
   /** Starts a new term: numbering restarts, and nothing counts as sent. */
   reset(): void {
     this.numbers.clear();
+    this.negotiating.clear();
     this.sent.clear();
     this.transcripts.clear();
     this.due.clear();
@@ -78,6 +82,7 @@ export class Dispatcher {
   /** A worker was lost. Its numbering is kept while Φ knows its name, in case the same process comes back. */
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
+    this.negotiating.delete(worker);
     const tx = this.ports.state;
     for (const id of this.numbers.keys()) if (tx.worker(id) === undefined) this.numbers.delete(id);
   }
@@ -124,6 +129,7 @@ export class Dispatcher {
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
     const held = this.ports.index.heldBy(heartbeat.worker);
+    if (!storesContexts(heartbeat.level ?? 0)) this.negotiating.set(heartbeat.worker, heartbeat.token);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
     const sameTerm = heartbeat.echoTerm === this.ports.term();
@@ -200,7 +206,12 @@ export class Dispatcher {
       ...this.transcriptFor(tx, worker, held, fence, member, conversation),
       eventsTotal: conversation.events,
       root: conversation.root,
-      context: tx.context(conversation.id, held.agent)?.context ?? profileOf(tx.agent(held.agent)),
+      ...contextFor(tx, {
+        conversation: conversation.id,
+        agent: held.agent,
+        negotiates: this.negotiating.get(worker) === held.token,
+        transcript: () => lastEvents(tx, conversation.id, conversation.events, limits.DISPATCH_EVENTS_MAX),
+      }),
       ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
       ...(task.budget === undefined ? {} : { budgetLeftUsd: budgetLeft(task.budget, task.step?.members.length ?? 1) }),
       ensemble: task.strategy.kind === "ensemble",
@@ -262,11 +273,6 @@ function sizeOf(events: readonly TranscriptEvent[]): number {
   let bytes = 0;
   for (const event of events) bytes += eventBytes(event);
   return events.length === 0 ? 0 : bytes / events.length;
-}
-
-function profileOf(agent: AgentRecord | undefined): Uint8Array {
-  const profile = agent?.profile ?? new Uint8Array(0);
-  return profile.length === CONTEXT_DIM * 4 ? profile : new Uint8Array(0);
 }
 
 /** The events after `since`, or undefined if they don't fit a dispatch. */

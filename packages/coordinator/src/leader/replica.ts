@@ -87,7 +87,7 @@ export class Replica {
   private readonly readers: IndexWaiters;
   private readonly checkpointing: StateCheckpoints;
   private readonly publisher: CommitPublisher;
-  private readonly stateMetrics: StateMetrics;
+  readonly stateMetrics: StateMetrics;
   private append: (data: Uint8Array) => ProposeOutcome = () => ({ ok: false, reason: "notLeader", leader: 0 });
   private soft: SoftStateReport = { leader: 0, role: "StateFollower", term: 0 };
   private ready = false;

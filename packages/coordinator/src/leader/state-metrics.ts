@@ -4,8 +4,9 @@
  */
 
 import type { ServiceMetrics } from "../ports.ts";
+import { storesContexts } from "../rules/released/older-levels.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
-import type { EventSummary } from "./event-summaries.ts";
+import type { EventSummary, StepSummary } from "./event-summaries.ts";
 
 export interface StateMetricsPorts {
   readonly state: StateReader;
@@ -13,8 +14,16 @@ export interface StateMetricsPorts {
   readonly warn: (message: string, details: object) => void;
 }
 
+interface Measured {
+  readonly agreements: readonly number[];
+  readonly rejected: string | null;
+  readonly secantSquare: number;
+}
+
 export class StateMetrics {
   private readonly ports: StateMetricsPorts;
+  /** Undefined once it is measured. */
+  private lastStep: StepSummary | undefined;
 
   constructor(ports: StateMetricsPorts) {
     this.ports = ports;
@@ -35,9 +44,23 @@ export class StateMetrics {
     this.running();
   }
 
+  /** From feature level 2 on, the negotiation of the last committed step is computed only when the metrics are read. */
+  async measureLastStep(negotiate: (task: string, n: number) => Promise<Measured>): Promise<void> {
+    const { lastStep } = this;
+    if (lastStep === undefined || storesContexts(this.ports.state.level())) return;
+    this.lastStep = undefined;
+    const [task, n] = [lastStep[7], lastStep[8]];
+    const { agreements, rejected, secantSquare } = await negotiate(task, n);
+    const agreement = agreements[n - 1];
+    if (agreement !== undefined) this.ports.metrics.negotiated(agreement, rejected, secantSquare);
+  }
+
   private count(summary: EventSummary): void {
     const { metrics } = this.ports;
     switch (summary[0]) {
+      case "step":
+        this.lastStep = summary;
+        break;
       case "routed":
         metrics.routed(summary[1], summary[2]);
         break;
@@ -68,6 +91,8 @@ export class StateMetrics {
   private team(): void {
     const team = this.ports.state.team();
     if (team === undefined) return;
+    // Its secant belongs to the bound of the team before.
+    this.lastStep = undefined;
     this.ports.metrics.team(team.agents, team.alpha, team.lipschitzBound);
     const { alpha, lipschitzBound, name } = team;
     if (team.negotiation.stepPolicy === "unsafe")

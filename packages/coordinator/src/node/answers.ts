@@ -19,6 +19,7 @@ import type { RaftDriver } from "../log/driver/raft-driver.ts";
 import type { BodyStore } from "../log/large-outputs/body-store.ts";
 import { NatsApiServer } from "../nats/api-server.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
+import { EXPERIMENT_LEVEL } from "../rules/released/older-levels.ts";
 import { sha256 } from "../sha256.ts";
 import type { Parts } from "./parts.ts";
 
@@ -40,6 +41,7 @@ export function createKnowledge(
 export function createLevelKeeper({ options, clock }: Parts, replica: Replica, knowledge: ClusterKnowledge): LevelKeeper {
   return new LevelKeeper({
     ...{ clock, holds: options.holdLevel === true, level: () => replica.level, raise: (level) => replica.raiseLevel(level) },
+    ...(options.experiment === true ? { supports: EXPERIMENT_LEVEL } : {}),
     coordinators: () => knowledge.levels(),
   });
 }

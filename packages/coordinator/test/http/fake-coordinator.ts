@@ -299,12 +299,16 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return options.verify ? { ...view, verified: true } : view;
   }
 
-  agents(query: AgentQuery = {}): AgentList {
-    this.#called("agents", query);
-    return { agents: [this.agent("hotels")], total: 1 };
+  async measureNegotiation(): Promise<void> {
+    this.#called("measureNegotiation");
   }
 
-  agent(id: string): AgentView {
+  async agents(query: AgentQuery = {}): Promise<AgentList> {
+    this.#called("agents", query);
+    return { agents: [await this.agent("hotels")], total: 1 };
+  }
+
+  async agent(id: string): Promise<AgentView> {
     this.#called("agent", id);
     if (id !== "hotels") throw new TriadError("TRIAD_AGENT_UNKNOWN");
     const capabilities = { hotels: { quality: 0.9, done: 1, samples: 3, latencyMs: 12.5, costUsd: 0 } };

@@ -2,6 +2,7 @@
 import type { AnswerRules, EffectIntended, Json } from "@triad/protocol";
 import { stringify } from "devalue";
 import { describe, expect, it } from "vitest";
+import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { openStepView } from "../../src/api/views/open-step-view.ts";
 import { shownValue } from "../../src/api/views/shown-value.ts";
 import { streamEvent } from "../../src/api/views/task-event-view.ts";
@@ -100,7 +101,7 @@ describe("the calls of a step", () => {
     expect(streamEvent(state, "t", { ...event, effect: 3 }).data).toMatchObject({ n: 3, question: "Refund 42?", effect: "ask" });
     const usage = { tokensIn: 7, tokensOut: 2, costUsd: 0.5 };
     state.one(finished(state, "t", { output: "paid", usage, next: { kind: "finish" }, assign: [] }), 2_100);
-    const view = await stepDetailView(state, "t", 1, readBody);
+    const view = await stepDetailView(state, new Negotiations(state), "t", 1, readBody);
     expect(view?.effects?.at(-1)).toMatchObject({ name: "ask", state: "done", output: "yes", answeredBy: "ann" });
     expect(view?.failedAttempts).toHaveLength(1);
     const asked = { step: 1, n: 3, agent: "alice", question: "Refund 42?", answer: "yes", answeredBy: "ann" };

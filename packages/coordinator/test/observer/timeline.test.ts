@@ -1,5 +1,6 @@
 /** A long conversation is read in slices that yield to the event loop. */
 import { describe, expect, it } from "vitest";
+import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { stepsOf } from "../../src/api/views/task-view.ts";
 import { stepDetailView, timelineView } from "../../src/api/views/timeline.ts";
 import { finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
@@ -7,6 +8,9 @@ import { ObservedState, turnsOf } from "./observed-state.ts";
 
 const STEPS = 250;
 const readBody = (): Promise<string> => Promise.reject(new Error("nothing is stored apart"));
+
+const detailOf = (state: ObservedState, id: string, n: number, read: typeof readBody, lookedAtMax?: number) =>
+  stepDetailView(state, new Negotiations(state), id, n, read, lookedAtMax);
 
 function longTask(output: string): ObservedState {
   const state = new ObservedState();
@@ -44,18 +48,18 @@ describe("a conversation of many steps", () => {
   });
 
   it("shows a step with the previous values of its facts, or says that they are unknown", async () => {
-    const { value, turns } = await turnsOf(stepDetailView(longTask("short"), "t", 5, readBody));
+    const { value, turns } = await turnsOf(detailOf(longTask("short"), "t", 5, readBody));
     expect(value).toMatchObject({ n: 5, facts: { "fact-2": 5 }, before: { "fact-2": 2 }, seq: 6, output: "short" });
     expect(turns).toBeGreaterThanOrEqual(2);
     // The fact is set for the first time, so it is known that it had no value before.
-    const first = await stepDetailView(longTask("short"), "t", 1, readBody);
+    const first = await detailOf(longTask("short"), "t", 1, readBody);
     expect([first?.before, first?.beforeUnknown]).toEqual([{}, undefined]);
     // If the step itself or the previous value is beyond the search limit, the answer says that it is unknown.
-    const far = await stepDetailView(longTask("short"), "t", 5, readBody, 100);
+    const far = await detailOf(longTask("short"), "t", 5, readBody, 100);
     expect([far?.seq, far?.before, far?.beforeUnknown]).toEqual([null, {}, ["fact-2"]]);
-    const last = await stepDetailView(longTask("short"), "t", STEPS, readBody, 3);
+    const last = await detailOf(longTask("short"), "t", STEPS, readBody, 3);
     expect([last?.before, last?.beforeUnknown]).toEqual([{}, [`fact-${STEPS % 3}`]]);
     expect(value?.beforeUnknown).toBeUndefined();
-    expect(await stepDetailView(longTask("short"), "t", STEPS + 1, readBody)).toBeUndefined();
+    expect(await detailOf(longTask("short"), "t", STEPS + 1, readBody)).toBeUndefined();
   });
 });

@@ -9,6 +9,7 @@ import {
   type StepFinished,
   type TeamManifest,
 } from "@triad/protocol";
+import { RELEASED } from "../../src/rules/released/rules.ts";
 import type { StateEvent } from "../../src/rules/state/application.ts";
 import { applyEntry } from "../../src/rules/state/apply.ts";
 import { hashWrites } from "../../src/rules/state/checkpoint.ts";
@@ -21,9 +22,14 @@ import { Transaction, type Writes } from "../../src/rules/state/transaction.ts";
 export const sha256 = (bytes: Uint8Array): string => hash("sha256", bytes, "hex");
 
 export class MemoryState extends StateReader {
-  readonly records = new Map<string, StateRecord>([[keys.level, { level: FEATURE_LEVEL }]]);
+  readonly records = new Map<string, StateRecord>();
   stateHash = "";
   index = 0;
+
+  constructor(level: number = FEATURE_LEVEL) {
+    super();
+    this.records.set(keys.level, { level });
+  }
 
   get(key: string): StateRecord | undefined {
     return this.records.get(key);
@@ -51,7 +57,7 @@ export class MemoryState extends StateReader {
     commands: readonly Command[],
     at: number,
   ): { readonly results: readonly CommandResult[]; readonly events: readonly StateEvent[]; readonly writes: Writes } {
-    const applied = applyEntry(this, commands, at, sha256);
+    const applied = (RELEASED[this.level()]?.applyEntry ?? applyEntry)(this, commands, at, sha256);
     this.index++;
     this.stateHash = hashWrites(this.stateHash, this.index, applied.writes, sha256).hash;
     for (const [key, record] of applied.writes) {

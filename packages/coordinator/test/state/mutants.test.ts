@@ -94,9 +94,9 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "infinite contexts of an unsafe team stored",
-    file: "packages/protocol/src/negotiation/negotiation.ts",
-    find: 'if (!(square <= Number.MAX_VALUE)) return "nonFinite";',
-    replace: 'if (!(square <= Number.MAX_VALUE)) return stepPolicy === "unsafe" ? null : "nonFinite";',
+    file: "packages/coordinator/src/rules/released/level-1.ts",
+    find: '"normTooLarge" : null : "nonFinite";',
+    replace: '"normTooLarge" : null : stepPolicy === "unsafe" ? null : "nonFinite";',
   },
   {
     name: "alpha of an unsafe team limited",

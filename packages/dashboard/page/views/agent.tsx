@@ -132,7 +132,7 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
           <p class="quiet">None yet: no step of this agent was committed.</p>
         ) : (
           <p>
-            {whole(context.dim)} numbers that average the results of {plural(context.steps, "step")}; the vector's length is{" "}
+            {whole(context.dim)} numbers that average the latest results of {plural(context.steps, "step")}; the vector's length is{" "}
             {number(context.norm)} of at most 1.{" "}
             {context.norm > 0.5 ? "The agent's results are similar." : "The agent's results are varied."}
           </p>

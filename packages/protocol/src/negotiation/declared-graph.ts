@@ -3,20 +3,8 @@
  * not cover. Apply calls this, so it uses only + − × ÷ and comparisons.
  */
 import type { NegotiationExperiment } from "../triple.ts";
-import type { TeamWeights } from "./team-weights.ts";
 
 type Edges = NegotiationExperiment["edges"];
-
-/** Row i, column j: how strongly i listens to j. Edges to agents outside the team are ignored; repeated edges add up. */
-export function declaredWeights(members: readonly string[], edges: Edges): TeamWeights {
-  const places = new Map(members.map((agent, i) => [agent, i]));
-  const weights = members.map(() => new Array<number>(members.length).fill(0));
-  for (const { listener, speaker, weight } of edges) {
-    const [row, column] = [weights[places.get(listener) ?? -1], places.get(speaker)];
-    if (row !== undefined && column !== undefined && listener !== speaker) row[column]! += weight;
-  }
-  return weights;
-}
 
 interface Sums {
   degree: number;

@@ -1,55 +1,32 @@
 /**
- * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average. The worker sends int8 bytes and a scale, with
- * value = byte × scale / 127. Apply calls this, so it uses no square root: a vector outside the unit ball is divided by its squared norm instead.
- *
- * Invariant: whatever a worker sends, the result is finite and ‖E‖ ≤ 1 (up to float32 rounding).
+ * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average. ‖E‖ ≤ 1, up to float32 rounding.
  */
+import { canonicalFacts } from "../canonical-facts.ts";
+import { embedText } from "../embedding.ts";
+import type { FactsDelta } from "../json.ts";
 import { CONTEXT_DIM } from "../triple.ts";
 import { newVector } from "./new-vector.ts";
 
-/** The weight of a new step in the average. An agent's evidence covers about its last four steps in a conversation. */
+/** The weight of a new step in the average. An agent's evidence covers about its last four steps. */
 export const EVIDENCE_SHARE = 0.25;
-/** The same for an agent's profile, which covers about its last twenty steps in all conversations. */
-export const PROFILE_SHARE = 0.05;
+/** Enough to tell topics apart. The cost of embedding grows with the text. */
+const EVIDENCE_LENGTH_MAX = 2048;
 
-/**
- * Decodes a worker's vector into the unit ball. Returns undefined if the length or the scale is invalid. The result is only valid until the next
- * call.
- */
-export function settledEvidence(vector: Uint8Array, scale: number): Float64Array | undefined {
-  if (vector.length !== CONTEXT_DIM || !(scale >= 0 && scale <= Number.MAX_VALUE)) return undefined;
-  // Divided first, because the largest scales would overflow.
-  const unit = scale / 127;
-  let square = 0;
-  for (let k = 0; k < CONTEXT_DIM; k++) {
-    // Converts the byte to int8.
-    const x = ((vector[k]! << 24) >> 24) * unit;
-    settled[k] = x;
-    square += x * x;
+/** Embeds what a step settled: the text of its facts if it set any, else its output. The order of the facts does not matter. */
+export function evidenceOf(output: string, facts: FactsDelta): Float32Array {
+  let text = "";
+  for (const [name, value] of Object.entries(canonicalFacts(facts))) {
+    if (value === null) continue;
+    const said = typeof value === "string" ? value : JSON.stringify(value);
+    text += `${name} ${said.slice(0, EVIDENCE_LENGTH_MAX)} `;
+    if (text.length >= EVIDENCE_LENGTH_MAX) break;
   }
-  if (square > 1) shrinkIntoUnitBall(settled, square);
-  return settled;
+  return embedText((text === "" ? output : text).slice(0, EVIDENCE_LENGTH_MAX), CONTEXT_DIM);
 }
 
-/** Kept in double precision, so that it is rounded only once. */
-const settled = new Float64Array(CONTEXT_DIM);
-
-/**
- * v / ‖v‖² for ‖v‖ > 1. This is shorter than v / ‖v‖, so it lies inside the ball without a square root. If the norm is infinite, the result is zero.
- */
-function shrinkIntoUnitBall(vector: Float64Array, square: number): void {
-  for (let k = 0; k < vector.length; k++) vector[k] = square <= Number.MAX_VALUE ? vector[k]! / square : 0;
-}
-
-/** E ← E + η (e − E). The first evidence is taken as it is. Without new evidence, E stays unchanged (zeros if there was none). */
-export function foldEvidence(
-  current: Float32Array | undefined,
-  evidence: Float64Array | undefined,
-  share: number = EVIDENCE_SHARE,
-): Float32Array {
-  if (evidence === undefined) return current ?? new Float32Array(CONTEXT_DIM);
+/** E ← E + η (e − E). */
+export function foldEvidence(current: Float32Array, evidence: Float32Array): Float32Array {
   const result = newVector(CONTEXT_DIM);
-  if (current === undefined) result.set(evidence);
-  else for (let k = 0; k < CONTEXT_DIM; k++) result[k] = current[k]! + share * (evidence[k]! - current[k]!);
+  for (let k = 0; k < CONTEXT_DIM; k++) result[k] = current[k]! + EVIDENCE_SHARE * (evidence[k]! - current[k]!);
   return result;
 }

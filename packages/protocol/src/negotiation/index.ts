@@ -1,5 +1,5 @@
-/** The negotiation of a team's context vectors. Pure. */
+/** The negotiation of a team's context vectors. Pure. Workers compute `turn.context` with it, and coordinators the agreement. */
 export { declaredBound } from "./declared-graph.ts";
-export { foldEvidence, PROFILE_SHARE, settledEvidence } from "./evidence.ts";
-export { negotiate, type TeamMember } from "./negotiation.ts";
+export { evidenceOf } from "./evidence.ts";
+export { contextAfter, NegotiatingTeam } from "./negotiating-team.ts";
 export { resolveAlpha } from "./team-weights.ts";

@@ -1,7 +1,7 @@
 /**
  * The paper's state transition for a team: the field F, and the step C ← C − α F(C) for the members that move.
  *   F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i)
- * Apply calls this, so it uses only + − × ÷, in a fixed order and in double precision.
+ * It uses only + − × ÷, in a fixed order and in double precision, so every process computes the same.
  */
 import type { TeamWeights } from "./team-weights.ts";
 

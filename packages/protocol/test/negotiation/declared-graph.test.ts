@@ -3,10 +3,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { NegotiationExperiment } from "../../src/index.ts";
-import { declaredBound, declaredWeights } from "../../src/negotiation/declared-graph.ts";
-import { type NegotiationSettings, negotiate } from "../../src/negotiation/negotiation.ts";
-import { secantSquare, soloSecantSquare } from "../../src/negotiation/secant.ts";
-import { transitionStep } from "../../src/negotiation/transition-step.ts";
+import { declaredBound } from "../../src/negotiation/declared-graph.ts";
+import { soloSecantSquare } from "../../src/negotiation/secant.ts";
+import type { TeamWeights } from "../../src/negotiation/team-weights.ts";
+import { fieldOf, type TransitionField, transitionStep, type Vector } from "../../src/negotiation/transition-step.ts";
 import { fieldMatrix, randomState, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
 
 const names = ["a", "b", "c", "d"];
@@ -17,19 +17,32 @@ const edge = fc.record({
 });
 const edges = fc.array(edge, { maxLength: 14 });
 
-test("declared weights are the sums of the edges, without unknown agents and edges to oneself", () => {
-  fc.assert(
-    fc.property(edges, (list) => {
-      const weights = declaredWeights(names, list);
-      for (const [i, listener] of names.entries()) {
-        for (const [j, speaker] of names.entries()) {
-          const sum = list.filter((one) => one.listener === listener && one.speaker === speaker).reduce((all, one) => all + one.weight, 0);
-          expect(weights[i]![j]).toBeCloseTo(i === j ? 0 : sum, 12);
-        }
-      }
-    }),
-  );
-});
+/** Row i, column j: how strongly i listens to j. Edges to agents outside the team are ignored; repeated edges add up. */
+function declaredWeights(members: readonly string[], edges: NegotiationExperiment["edges"]): TeamWeights {
+  const places = new Map(members.map((agent, i) => [agent, i]));
+  const weights = members.map(() => new Array<number>(members.length).fill(0));
+  for (const { listener, speaker, weight } of edges) {
+    const [row, column] = [weights[places.get(listener) ?? -1], places.get(speaker)];
+    if (row !== undefined && column !== undefined && listener !== speaker) row[column]! += weight;
+  }
+  return weights;
+}
+
+/** For two states of the whole team. 0 if nothing moved. */
+function secantSquare(before: readonly Vector[], after: readonly Vector[], field: TransitionField): number {
+  let fieldSquare = 0;
+  let moveSquare = 0;
+  for (let i = 0; i < before.length; i++) {
+    const [from, to] = [fieldOf(i, before, field), fieldOf(i, after, field)];
+    for (let k = 0; k < from.length; k++) {
+      const change = to[k]! - from[k]!;
+      const move = after[i]![k]! - before[i]![k]!;
+      fieldSquare += change * change;
+      moveSquare += move * move;
+    }
+  }
+  return moveSquare === 0 ? 0 : fieldSquare / moveSquare;
+}
 
 test("the declared bound is at least ‖M‖, and no secant is above ‖M‖, for any graph", () => {
   fc.assert(
@@ -68,57 +81,4 @@ test("the secant of a move is within the smallest and the largest stretch of the
     const moved = transitionStep(from, [0], 0.1, field);
     expect(secantSquare(from, moved, field)).toBeCloseTo(soloSecantSquare(0, weights, 1, 0.2), 9);
   }
-});
-
-const members = (random: () => number) =>
-  names.map((agent) => ({
-    agent,
-    context: Float32Array.from({ length: 6 }, () => random() - 0.5),
-    evidence: Float32Array.from({ length: 6 }, () => random() - 0.5),
-    quality: 1,
-  }));
-
-const settings = (experiment: NegotiationExperiment, more: Partial<NegotiationSettings> = {}): NegotiationSettings => ({
-  alpha: 0.3,
-  lambda: 1,
-  beta: 0.2,
-  weights: "uniform",
-  stepPolicy: "unsafe",
-  experiment,
-  ...more,
-});
-
-test("in an experiment with the movers `team`, all members move in each round, over the declared graph", () => {
-  const random = seeded(2);
-  const team = members(random);
-  const ring = names.map((listener, i) => ({ listener, speaker: names[(i + 1) % names.length]!, weight: 0.5 + random() }));
-  const outcome = negotiate(team, "a", "b", settings({ movers: "team", rounds: 3, edges: ring }));
-  const field = { weights: declaredWeights(names, ring), evidence: team.map(({ evidence }) => evidence), lambda: 1, beta: 0.2 };
-  let state: readonly (Float32Array | Float64Array)[] = team.map(({ context }) => context);
-  for (let round = 0; round < 3; round++) state = transitionStep(state, [0, 1, 2, 3], 0.3, field);
-  for (const [i, agent] of names.entries()) expect(outcome.contexts.get(agent)).toEqual(Float32Array.from(state[i]!));
-  expect(outcome.lipschitzBound).toBe(declaredBound(ring, 1, 0.2));
-  expect(Math.sqrt(outcome.secantSquare)).toBeLessThanOrEqual(outcome.lipschitzBound);
-  expect(outcome.secantSquare).toBeGreaterThan(0);
-});
-
-test("an experiment without edges uses the weights of the team, and `pair` moves as usual", () => {
-  const team = members(seeded(3));
-  const { experiment: _, ...ordinary } = settings({ movers: "pair", rounds: 4, edges: [] });
-  const plain = negotiate(team, "a", "b", ordinary);
-  expect(negotiate(team, "a", "b", settings({ movers: "pair", rounds: 4, edges: [] }))).toEqual(plain);
-  expect(negotiate(team, "a", "b", settings({ movers: "pair", rounds: 1, edges: [] }))).not.toEqual(plain);
-  expect(Math.sqrt(plain.secantSquare)).toBeLessThanOrEqual(plain.lipschitzBound);
-});
-
-test("only stepPolicy unsafe allows large contexts, and a step to infinite ones is refused as a whole", () => {
-  const team = members(seeded(4));
-  const experiment = { movers: "team", rounds: 8, edges: [] } as const;
-  const wild = negotiate(team, "a", "b", settings(experiment, { alpha: 4 }));
-  expect(wild.rejected).toBeNull();
-  expect(Math.max(...[...wild.contexts.values()].flatMap((context) => [...context].map(Math.abs)))).toBeGreaterThan(10);
-  expect(negotiate(team, "a", "b", settings(experiment, { alpha: 4, stepPolicy: "clamp" }))).toMatchObject({ rejected: "normTooLarge" });
-  const beyond = negotiate(team, "a", "b", settings(experiment, { alpha: 1e9 }));
-  expect(beyond).toMatchObject({ rejected: "nonFinite", secantSquare: 0 });
-  expect(beyond.contexts.size).toBe(0);
 });

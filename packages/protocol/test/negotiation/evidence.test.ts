@@ -1,23 +1,20 @@
-/** Whatever a worker sends, the evidence stays finite and inside the unit ball. Valid evidence moves as a convex average. */
-
+/** The evidence of a step stays inside the unit ball, and is the same in every process. An agent's evidence moves as a convex average. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CONTEXT_DIM, embedText, quantiseScaled } from "../../src/index.ts";
-import { EVIDENCE_SHARE, foldEvidence, PROFILE_SHARE, settledEvidence } from "../../src/negotiation/evidence.ts";
+import { CONTEXT_DIM, embedText, type FactsDelta } from "../../src/index.ts";
+import { EVIDENCE_SHARE, evidenceOf, foldEvidence } from "../../src/negotiation/evidence.ts";
 import { squaredNorm } from "./oracle.ts";
 
-const bytes = fc.uint8Array({ minLength: CONTEXT_DIM, maxLength: CONTEXT_DIM });
-const scale = fc.oneof(fc.double({ min: 0, max: 1, noNaN: true }), fc.double(), fc.constantFrom(0, 1e308, Number.MAX_VALUE, Number.NaN));
+const facts = fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), fc.oneof(fc.string(), fc.integer(), fc.constant(null)), { maxKeys: 3 });
 
-test("evidence stays finite with ‖E‖ ≤ 1, whatever a worker sends, and no input is modified", () => {
+test("evidence stays finite with ‖E‖ ≤ 1, whatever the steps settle, and no input is modified", () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(bytes, scale), { minLength: 1, maxLength: 6 }), (sent) => {
-      let evidence: Float32Array | undefined;
-      for (const [vector, itsScale] of sent) {
-        const [sentBefore, evidenceBefore] = [vector.slice(), evidence?.slice()];
-        const next = foldEvidence(evidence, settledEvidence(vector, itsScale));
-        expect(vector).toEqual(sentBefore);
-        expect(evidence).toEqual(evidenceBefore);
+    fc.property(fc.array(fc.tuple(fc.string({ unit: "binary" }), facts), { minLength: 1, maxLength: 6 }), (steps) => {
+      let evidence: Float32Array = new Float32Array(CONTEXT_DIM);
+      for (const [output, set] of steps) {
+        const before = evidence.slice();
+        const next = foldEvidence(evidence, evidenceOf(output, set));
+        expect(evidence).toEqual(before);
         expect(next.every(Number.isFinite)).toBe(true);
         expect(squaredNorm(next)).toBeLessThanOrEqual(1 + 1e-6);
         evidence = next;
@@ -26,37 +23,21 @@ test("evidence stays finite with ‖E‖ ≤ 1, whatever a worker sends, and no 
   );
 });
 
-test("the first evidence is that of the step, to the precision of a byte", () => {
-  const vector = embedText("a cheap room in the centre for two nights", CONTEXT_DIM);
-  const sent = quantiseScaled(vector);
-  const folded = foldEvidence(undefined, settledEvidence(sent.vector, sent.scale));
-  let dot = 0;
-  for (const [k, x] of folded.entries()) dot += x * vector[k]!;
-  expect(dot / Math.sqrt(squaredNorm(folded))).toBeGreaterThan(0.999);
+test("a step's evidence is its facts in any order, or else the beginning of its output", () => {
+  const one: FactsDelta = { room: { nights: 2, area: "centre" }, gone: null, price: "cheap" };
+  const other: FactsDelta = { price: "cheap", room: { area: "centre", nights: 2 } };
+  expect(evidenceOf("booked", one)).toEqual(evidenceOf("something else", other));
+  expect(evidenceOf("booked", { price: "cheap" })).toEqual(embedText("price cheap", CONTEXT_DIM));
+  expect(evidenceOf("booked", { gone: null })).toEqual(embedText("booked", CONTEXT_DIM));
+  const long = "a cheap room ".repeat(200);
+  expect(evidenceOf(`${long} in the centre`, {})).toEqual(embedText(long.slice(0, 2048), CONTEXT_DIM));
 });
 
 test("later evidence is averaged: E + η (e − E)", () => {
-  const before = new Float32Array(CONTEXT_DIM).fill(0.01);
-  const vector = new Uint8Array(CONTEXT_DIM);
-  vector[0] = 127;
-  vector[1] = 256 - 127;
-  const after = foldEvidence(before, settledEvidence(vector, 0.5));
+  const settled = new Float32Array(CONTEXT_DIM);
+  settled.set([0.5, -0.5]);
+  const after = foldEvidence(new Float32Array(CONTEXT_DIM).fill(0.01), settled);
   expect(after[0]).toBeCloseTo(0.01 + EVIDENCE_SHARE * (0.5 - 0.01), 6);
   expect(after[1]).toBeCloseTo(0.01 + EVIDENCE_SHARE * (-0.5 - 0.01), 6);
   expect(after[2]).toBeCloseTo(0.01 * (1 - EVIDENCE_SHARE), 6);
-  expect(foldEvidence(before, settledEvidence(vector, 0.5), PROFILE_SHARE)[0]).toBeCloseTo(0.01 + 0.05 * (0.5 - 0.01), 6);
-});
-
-test("evidence of the wrong length or with an invalid scale is ignored", () => {
-  const before = Float32Array.from({ length: CONTEXT_DIM }, (_, k) => (k === 3 ? 0.5 : 0));
-  const full = new Uint8Array(CONTEXT_DIM).fill(100);
-  for (const [vector, itsScale] of [
-    [full.subarray(1), 0.5],
-    [full, Number.NaN],
-    [full, -1],
-    [full, Number.POSITIVE_INFINITY],
-  ] as const) {
-    expect(foldEvidence(before, settledEvidence(vector, itsScale))).toEqual(before);
-    expect(foldEvidence(undefined, settledEvidence(vector, itsScale))).toEqual(new Float32Array(CONTEXT_DIM));
-  }
 });

@@ -7,6 +7,7 @@
  */
 import {
   type CommandResult,
+  FEATURE_LEVEL,
   type Heartbeat,
   type InboxMessage,
   isErrorCode,
@@ -276,6 +277,7 @@ export class WorkerSession {
         echoNo: this.echo.no,
         fences: pool.fences,
         threads,
+        level: FEATURE_LEVEL,
         inFlight: pool.inFlight,
         lagMs: Math.max(0, this.options.lagMs()),
         ...(this.options.version === undefined ? {} : { version: this.options.version }),

@@ -5,12 +5,12 @@
  * - S2: A step that ignores its abort signal gets SETTLE_GRACE_MS to end. Then its outcome is sent without it, and what it returns later is dropped.
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt knows their results. The time limit still applies.
  */
-import { type Dispatch, limits, TriadError } from "@triad/protocol";
+import { type Dispatch, limits, quantiseScaled, TriadError } from "@triad/protocol";
+import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentTriple } from "../../core/index.ts";
 import type { AgentDefinition, TeamDefinition } from "../../define.ts";
 import type { Halt } from "../effects/effect-call.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
-import { evidenceOf } from "../results/evidence.ts";
 import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../results/step-failure.ts";
 import { checkResult } from "../results/step-result.ts";
 import { checkChoice } from "./joined-answers.ts";
@@ -210,7 +210,7 @@ export class StepRunner {
         kind: "finished",
         output,
         facts,
-        evidence: evidenceOf(output, facts),
+        ...(dispatch.terms === undefined ? { evidence: quantiseScaled(evidenceOf(output, facts)) } : {}),
         usage: { tokensIn, tokensOut, costUsd },
         serviceMs: this.serviceMs(held),
         next,

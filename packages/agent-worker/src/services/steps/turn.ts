@@ -4,10 +4,8 @@
  */
 import type { LanguageModelV4 } from "@ai-sdk/provider";
 import {
-  CONTEXT_DIM,
   type Dispatch,
   encodeCanonical,
-  floatsFromBytes,
   type Json,
   limits,
   OWN_CALL,
@@ -61,6 +59,7 @@ import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
 import { misspeltOptions } from "./misspelt-options.ts";
 import { teamMeaning } from "./text-meaning.ts";
+import { contextOf } from "./turn-context.ts";
 import { TurnModels } from "./turn-models.ts";
 import type { TurnSurroundings } from "./turn-surroundings.ts";
 import { TurnView } from "./turn-view.ts";
@@ -140,8 +139,7 @@ export class StepTurn implements Turn, RoutingTurn {
   }
 
   get context(): Float32Array {
-    // A copy: the triple's bytes are a view into the frame of many steps.
-    this.contextVector ??= this.triple.context.length === 0 ? new Float32Array(CONTEXT_DIM) : floatsFromBytes(this.triple.context).slice();
+    this.contextVector ??= contextOf(this.dispatch, this.triple.context);
     return this.contextVector;
   }
 

@@ -33,13 +33,14 @@ import type { RaftDriver } from "../../log/driver/raft-driver.ts";
 import type { Clock, HistoryReader, Messenger, Sha256 } from "../../ports.ts";
 import { needsLevel } from "../../rules/released/older-levels.ts";
 import { keys } from "../../rules/state/keys.ts";
-import type { AgentRecord, ScheduleRecord, StepRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { AgentRecord, ScheduleRecord, TaskRecord } from "../../rules/state/records.ts";
 import type { HistoryEntryRecord } from "../../rules/state/report-records.ts";
 import { unknownSkills } from "../../rules/state/unknown-skills.ts";
 import { EarlyEvents } from "../streams/early-events.ts";
 import { TaskStream } from "../streams/task-stream.ts";
 import { agentView, explainView } from "../views/agent-view.ts";
 import { conversationView, withTexts } from "../views/conversation-view.ts";
+import { type AgreedStep, Negotiations } from "../views/negotiations.ts";
 import { openStepView } from "../views/open-step-view.ts";
 import { scheduleView } from "../views/schedule-view.ts";
 import type { TaskStreamEvent } from "../views/task-event-view.ts";
@@ -77,6 +78,7 @@ export class Reads {
   private readonly inbox: Inbox;
   private readonly currentTasks: CurrentTasks;
   private readonly early: EarlyEvents;
+  private readonly negotiations: Negotiations;
 
   constructor(parts: ReadParts) {
     const { state, replica, clock, messenger } = parts;
@@ -84,6 +86,7 @@ export class Reads {
     this.list = new TaskList(state, replica.index);
     this.inbox = new Inbox(state, replica.index);
     this.currentTasks = new CurrentTasks({ ...parts, reads: this });
+    this.negotiations = new Negotiations(state);
     this.early = new EarlyEvents(clock, messenger);
   }
 
@@ -112,11 +115,11 @@ export class Reads {
 
   async task(id: string, readBody: ReadParts["readBody"] = this.parts.readBody): Promise<TaskView> {
     const { state } = this.parts;
-    const steps: StepRecord[] = [];
+    const steps: AgreedStep[] = [];
     let task = this.found(id);
     // More steps may be committed meanwhile.
     for (let known = 0; known < task.steps; task = this.found(id)) {
-      steps.push(...(await stepsOf(state, task, known)));
+      steps.push(...(await this.negotiations.agreed(id, await stepsOf(state, task, known))));
       known = task.steps;
     }
     return withWholeTexts((textOf) => taskView(state, task, steps, textOf), readBody);
@@ -182,7 +185,7 @@ export class Reads {
   /** Returns a committed step, or the task's open step. */
   async step(id: string, n: number): Promise<StepDetailView | OpenStepView> {
     const { state, readBody } = this.parts;
-    const committed = await stepDetailView(state, id, n, readBody);
+    const committed = await stepDetailView(state, this.negotiations, id, n, readBody);
     if (committed !== undefined) return committed;
     const task = state.task(id);
     const open = task === undefined ? undefined : await openStepView(state, task, n, readBody);
@@ -197,24 +200,30 @@ export class Reads {
     return withWholeTexts((textOf) => withTexts(view, textOf), readBody);
   }
 
-  agents({ limit = Number.POSITIVE_INFINITY, like = "" }: AgentQuery = {}): AgentList {
+  async agents({ limit = Number.POSITIVE_INFINITY, like = "" }: AgentQuery = {}): Promise<AgentList> {
     const { state } = this.parts;
     const names = (state.team()?.agents ?? []).filter((name) => name.includes(like));
     const agents = names.slice(0, limit).flatMap((name) => state.agent(name) ?? []);
-    return { agents: this.agentViews(agents), total: names.length };
+    return { agents: await this.agentViews(agents), total: names.length };
   }
 
-  agent(id: string): AgentView {
+  async agent(id: string): Promise<AgentView> {
     const agent = this.parts.state.agent(id);
-    const [view] = agent === undefined ? [] : this.agentViews([agent]);
+    const [view] = agent === undefined ? [] : await this.agentViews([agent]);
     if (view === undefined) throw new TriadError("TRIAD_AGENT_UNKNOWN", `the team has no agent "${id}"`);
     return view;
   }
 
-  private agentViews(agents: readonly AgentRecord[]): AgentView[] {
+  private async agentViews(agents: readonly AgentRecord[]): Promise<AgentView[]> {
     const { state, replica } = this.parts;
+    const profiles = await this.negotiations.profilesOf(agents);
     const workers = state.workers().flatMap(({ id, state: now }) => (now === "up" ? [id] : []));
-    return agents.map((agent) => agentView(agent, workers, replica.index.stepsOf(agent.manifest.name)));
+    return agents.map((agent, i) => agentView(agent, profiles[i]!, workers, replica.index.stepsOf(agent.manifest.name)));
+  }
+
+  /** Brings the metrics of the negotiation up to the last committed step. */
+  async measureNegotiation(): Promise<void> {
+    await this.parts.replica.stateMetrics.measureLastStep((task, n) => this.negotiations.after(task, n));
   }
 
   explain({ input, requires, conversation: id }: ExplainRequest): ExplainView {

@@ -1,16 +1,8 @@
 /** Converts agents and routing decisions from records of Φ to answers of the API. Pure functions. */
-import {
-  type AgentView,
-  type ExplainView,
-  floatsFromBytes,
-  type Requirements,
-  type RoutingDecision,
-  type VersionFiguresView,
-} from "@triad/protocol";
+import type { AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records.ts";
 
-export function agentView(agent: AgentRecord, workers: readonly string[], actors: number): AgentView {
-  const profile = floatsFromBytes(agent.profile);
+export function agentView(agent: AgentRecord, profile: Float32Array, workers: readonly string[], actors: number): AgentView {
   let square = 0;
   for (const x of profile) square += x * x;
   const capabilities: Record<string, AgentView["triple"]["capabilities"][string]> = {};

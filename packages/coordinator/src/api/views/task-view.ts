@@ -4,11 +4,12 @@ import { iso } from "../../iso-time.ts";
 import type { StepMember, StepRecord, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { awaitedTasks } from "./called-tasks.ts";
+import type { AgreedStep } from "./negotiations.ts";
 import { Pace } from "./pace.ts";
 import { inputOf, taskSummary, waitingOf } from "./task-summary.ts";
 import type { TextOf } from "./whole-texts.ts";
 
-export function stepView(step: StepRecord, textOf: TextOf): StepView {
+export function stepView(step: AgreedStep, textOf: TextOf): StepView {
   return {
     n: step.n,
     agent: step.agent,
@@ -73,9 +74,10 @@ export async function stepsOf(state: StateReader, task: TaskRecord, known = 0): 
   return steps;
 }
 
-export function taskView(state: StateReader, task: TaskRecord, steps: readonly StepRecord[], textOf: TextOf): TaskView {
+export function taskView(state: StateReader, task: TaskRecord, steps: readonly AgreedStep[], textOf: TextOf): TaskView {
   const verdict = task.phase === "ended" ? steps.at(-1)?.verdict : undefined;
   const behind = task.phase === "queued" && task.startAt === undefined ? queuedBehind(state, task) : undefined;
+  const agreement = task.agreement ?? steps.at(-1)?.agreement;
   const awaits = awaitedTasks(state, task);
   const output = task.output === null ? {} : { output: textOf(task.output) };
   // Newest first: if not all stored texts fit an answer, the latest ones are shown in full.
@@ -87,7 +89,7 @@ export function taskView(state: StateReader, task: TaskRecord, steps: readonly S
     ...output,
     facts: taskFacts(state, task.id, steps),
     steps: views.reverse(),
-    ...(task.agreement === null ? {} : { agreement: task.agreement }),
+    ...(agreement === undefined ? {} : { agreement }),
     ...(verdict === undefined ? {} : { verdict }),
     ...(task.missing === null ? {} : { partial: { missing: task.missing } }),
     input: inputOf(state, task),

@@ -19,6 +19,7 @@ import type { HistoryReader } from "../../ports.ts";
 import { keys } from "../../rules/state/keys.ts";
 import type { ConversationTaskRecord, StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records.ts";
 import { awayOf } from "./called-tasks.ts";
+import type { Negotiations } from "./negotiations.ts";
 import { Pace } from "./pace.ts";
 import { askedView } from "./question-view.ts";
 import { stepWork } from "./step-work.ts";
@@ -138,13 +139,15 @@ async function transcriptOf(history: HistoryReader, task: TaskRecord, step: Step
 /** @throws the error of `readBody` if a text is unavailable */
 export async function stepDetailView(
   history: HistoryReader,
+  negotiations: Negotiations,
   id: string,
   n: number,
   readBody: (body: StoredBody) => Promise<string>,
   lookedAtMax: number = EVENTS_LOOKED_AT,
 ): Promise<StepDetailView | undefined> {
+  const record = history.step(id, n);
+  const [step] = record === undefined ? [] : await negotiations.agreed(id, [record]);
   const task = history.task(id);
-  const step = history.step(id, n);
   if (task === undefined || step === undefined) return undefined;
   const { requires, usage, view, fences, start } = step;
   const input = inputOf(history, task);

@@ -41,7 +41,7 @@ class OpenAiDoor {
   }
 
   async models(): Promise<object> {
-    const { agents } = (await this.ports.reads.current()).agents({ limit: MODELS_MAX });
+    const { agents } = await (await this.ports.reads.current()).agents({ limit: MODELS_MAX });
     const ids = ["triad", ...agents.filter(({ id }) => id !== ROUTING_AGENT).map(({ id }) => `triad/${id}`)];
     return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
   }

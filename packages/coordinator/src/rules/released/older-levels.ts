@@ -42,6 +42,12 @@ export const routesByLetters = (level: number): boolean => level < 2;
 /** Until level 1, no entry is marked as routine, so every follower applies every entry. */
 export const marksRoutine = (level: number): boolean => level >= 2;
 
+/** Until level 1, apply computes the negotiation from the evidence that workers send, and stores the contexts. */
+export const storesContexts = (level: number): boolean => level < 2;
+
+/** Experiments on the step size send evidence of their own, and watch stored contexts over thousands of steps. So their clusters stay at this level. */
+export const EXPERIMENT_LEVEL = 1;
+
 /** Refuses a team with fields that older coordinators would drop. Its worker tries again until the level is raised. */
 export function teamTooNew(level: number, command: Command): CommandResult | undefined {
   if (level >= 2 || !("manifest" in command)) return undefined;

@@ -27,6 +27,7 @@ export type StateEvent =
       readonly serviceMs: number;
     }
   | { readonly kind: "handoff" }
+  /** Until level 1. */
   | { readonly kind: "negotiated"; readonly agreement: number; readonly rejected: string | null; readonly secantSquare: number }
   | {
       readonly kind: "journal";

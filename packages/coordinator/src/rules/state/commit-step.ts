@@ -1,5 +1,5 @@
 /**
- * Commits a step: transcript, facts, learning, negotiation and the next move, all in one entry. Every hand-off happens here. An ensemble's step is
+ * Commits a step: transcript, facts, learning and the next move, all in one entry. Every hand-off happens here. An ensemble's step is
  * committed by the partial answer that decides it (ensemble.ts).
  */
 import type { NextMove, Pick, TaskError, Usage, Verdict } from "@triad/protocol";
@@ -9,7 +9,7 @@ import { eventText } from "./bodies.ts";
 import { candidatesFor } from "./candidates.ts";
 import { mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
-import { learnCommitted, negotiateStep } from "./learning.ts";
+import { learnCommitted, termsOf } from "./learning.ts";
 import { learnRouting } from "./lessons.ts";
 import type { ConversationRecord, Member, OpenStep, PartialRecord, StepMember, StepRecord, TaskRecord } from "./records.ts";
 import { bodiesOfStep } from "./retention.ts";
@@ -64,16 +64,14 @@ export function commitStep(
   let conversation = app.append(merged, { type: "step", task: task.id, step: task.step.n, by: name, ...shown, facts: partial.facts });
   const version = versionOfWorker(tx, member.worker);
   const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
-  if (!app.rehearsal) learnCommitted(app, name, member.requires, measure, partial.quality, version);
+  if (!app.rehearsal) learnCommitted(app, name, member.requires, measure, partial.quality, version, [task.id, task.step.n]);
   // The routing agent runs none of the team's code, so its step proves nothing.
   if (member.routing.reason !== "deferred") prove(app, version);
-  const receiver = receiverOf(app, task, next, closing.picks);
   if (task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0))
     app.over.push({ task: task.id, step: task.step.n });
-  const negotiated = negotiateStep(app, team, conversation, name, receiver, partial.evidence);
   // If a judge chose an answer, that answer's agent counts as the last one.
-  conversation = { ...negotiated.conversation, lastAgent: closing.verdict?.chosen ?? name, lastWorker: member.worker };
-  const agreement = closing.share ?? negotiated.agreement;
+  conversation = { ...conversation, lastAgent: closing.verdict?.chosen ?? name, lastWorker: member.worker };
+  const agreement = closing.share ?? null;
   const record: StepRecord = {
     n: task.step.n,
     agent: name,
@@ -88,6 +86,7 @@ export function commitStep(
     requires: member.requires,
     routing: member.routing,
     agreement,
+    terms: termsOf(team, tx.agent(name)),
     usage: partial.usage,
     view: partial.view,
     startedAt: member.assignedAt,
@@ -112,13 +111,6 @@ export function commitStep(
   const committed: TaskRecord = { ...paid, status: "running", step: null, steps: record.n, agreement };
   if (next.kind === "finish") finish(app, committed, conversation, partial, closing, name);
   else handOff(app, committed, conversation, next, closing);
-}
-
-/** The agent of the next step, if this entry already knows it. Then that agent takes part in the negotiation. */
-function receiverOf(app: Application, task: TaskRecord, next: NextMove, picks: readonly Pick[]): string | undefined {
-  if (next.kind === "finish") return undefined;
-  const picked = picks.find((pick) => pick.task === task.id && pick.step === task.steps + 2)?.agent ?? next.to;
-  return picked !== undefined && app.tx.agent(picked) !== undefined ? picked : undefined;
 }
 
 function finish(

@@ -85,6 +85,7 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
     prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : declared,
     profile: before?.profile ?? new Uint8Array(0),
     steps: before?.steps ?? 0,
+    ...(before?.latest === undefined ? {} : { latest: before.latest }),
     ...(before?.failures === undefined ? {} : { failures: before.failures }),
     ...(before?.versions === undefined ? {} : { versions: before.versions }),
   };

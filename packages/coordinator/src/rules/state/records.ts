@@ -91,8 +91,10 @@ export interface AgentRecord {
   readonly skills: Readonly<Record<string, SkillStatistics>>;
   /** Only clusters below level 2 route by these. */
   readonly prototypes: readonly Uint8Array[];
-  /** The agent's evidence averaged over conversations: float32[CONTEXT_DIM] little-endian, or empty before its first step. */
+  /** Until level 1: the agent's evidence averaged over conversations, float32[CONTEXT_DIM] little-endian. Empty before its first step. */
   readonly profile: Uint8Array;
+  /** Its latest committed steps, from which its profile is computed when it is read. From level 2 on. */
+  readonly latest?: readonly (readonly [task: string, n: number])[];
   /** Committed steps. */
   readonly steps: number;
   /** Failed attempts. From level 1 on; absent if there are none. */
@@ -198,6 +200,7 @@ export interface TaskRecord extends Labels {
   readonly endedAt: number | null;
   readonly output: Body | null;
   readonly error: TaskError | null;
+  /** That of its last step, if that is stored. */
   readonly agreement: number | null;
   readonly missing: readonly number[] | null;
   /** The last feedback requests, so that a repeated one counts only once. */
@@ -239,7 +242,6 @@ export interface InputRecord {
 export interface PartialRecord {
   readonly output: Body;
   readonly facts: FactsDelta;
-  readonly evidence: { readonly vector: Uint8Array; readonly scale: number } | null;
   readonly quality: number | null;
   readonly usage: Usage;
   readonly serviceMs: number;
@@ -259,7 +261,7 @@ export interface ConversationRecord {
   readonly tasks: number;
   readonly factBytes: number;
   readonly factNames: number;
-  /** The agents with a committed step, latest last. */
+  /** Until level 1: the agents with a committed step, latest last. */
   readonly team: readonly string[];
   readonly lastAgent: string | null;
   readonly lastWorker: string | null;
@@ -267,6 +269,7 @@ export interface ConversationRecord {
   readonly lastTurn: Uint8Array | null;
 }
 
+/** Written until level 1. */
 export interface ContextRecord {
   /** C, float32[CONTEXT_DIM] little-endian. */
   readonly context: Uint8Array;

@@ -26,7 +26,7 @@ export function addStep(tx: Records, task: string, conversation: string, event: 
       ? null
       : { ...(output === event.text ? {} : { output }), members, ...(verdict === undefined ? {} : { verdict }) };
   const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
-  const { startedAt, finishedAt, version = null } = step;
+  const { startedAt, finishedAt, version = null, terms = null } = step;
   const row: StepRow = [
     n,
     event.seq,
@@ -45,6 +45,7 @@ export function addStep(tx: Records, task: string, conversation: string, event: 
     finishedAt,
     version,
     rare,
+    terms,
   ];
   const key = pageKey(task, n);
   const earlier = n % PAGE_STEPS === 1 ? [] : (pageAt(tx, key)?.rows ?? []);
@@ -80,6 +81,7 @@ export function readStep(state: Pick<Records, "get">, task: string, n: number): 
     members: null,
   };
   if (row[15] !== null) step.version = row[15];
+  if (row[17]) step.terms = row[17];
   return row[16] === null ? step : { ...step, ...row[16] };
 }
 

@@ -1,5 +1,5 @@
 /** Committed steps, and the pages in which they are stored. */
-import type { Body, FactsDelta, Requirements, RoutingDecision, Usage, Verdict, ViewReport } from "@triad/protocol";
+import type { Body, FactsDelta, NegotiationTerms, Requirements, RoutingDecision, Usage, Verdict, ViewReport } from "@triad/protocol";
 
 export interface StepMember {
   readonly member: number;
@@ -27,7 +27,10 @@ export interface StepRecord {
   readonly facts: FactsDelta;
   readonly requires: Requirements;
   readonly routing: RoutingDecision;
-  readonly agreement: number;
+  /** Stored for a vote, and until level 1. Otherwise it is computed when it is read. */
+  readonly agreement: number | null;
+  /** From level 2 on. */
+  readonly terms?: NegotiationTerms;
   readonly usage: Usage;
   readonly view: ViewReport | null;
   readonly startedAt: number;
@@ -54,13 +57,14 @@ export type StepRow = readonly [
   outcome: Step["outcome"],
   requires: Step["requires"],
   routing: Step["routing"],
-  agreement: number,
+  agreement: Step["agreement"],
   usage: readonly [tokensIn: number, tokensOut: number, costUsd: number],
   view: Step["view"],
   startedAt: number,
   finishedAt: number,
   version: string | null,
   rare: RareParts | null,
+  terms: NegotiationTerms | null,
 ];
 
 export interface StepPage {

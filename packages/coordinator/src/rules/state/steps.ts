@@ -86,7 +86,6 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
   const partial: PartialRecord = {
     output: command.output,
     facts: command.facts,
-    evidence: command.evidence ?? null,
     quality: command.quality ?? null,
     usage: command.usage,
     serviceMs: command.serviceMs,

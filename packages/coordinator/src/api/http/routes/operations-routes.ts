@@ -20,7 +20,10 @@ export function registerOperationsRoutes(server: FastifyInstance, reads: ReadApi
       summary: "The metrics in Prometheus' text format.",
       response: { 200: textAnswer("The metrics.", "text/plain"), ...errorAnswers() },
     },
-    handler: async (_request, reply) => reply.type(metrics.registry.contentType).send(await metrics.registry.metrics()),
+    handler: async (_request, reply) => {
+      await reads.measureNegotiation();
+      return reply.type(metrics.registry.contentType).send(await metrics.registry.metrics());
+    },
   });
 
   // Probes have no token. Their answers reveal only yes or no.

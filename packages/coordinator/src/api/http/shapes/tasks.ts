@@ -78,7 +78,9 @@ export const stepView = z
     routing: routingDecision,
     agreement: z
       .number()
-      .describe("How far the team's contexts agreed after the step, from 0 to 1. For a vote: the answer's share of the votes."),
+      .describe(
+        "How far the contexts of the task's agents agreed after the step, from 0 to 1. For a vote: the answer's share of the votes.",
+      ),
     usage: usage.describe("Tokens and cost of its model calls, by the prices that the agent declares."),
     startedAt: time,
     finishedAt: time,
@@ -146,7 +148,7 @@ export const taskView = z
     facts: facts.describe("Facts that its request and its own steps set, with their latest values."),
     steps: z.array(stepView).describe("One entry per committed step."),
     agreement: optional(z.number()).describe(
-      "How far the contexts of the team's agents agree. After a vote: the answer's share of the votes.",
+      "How far the contexts of the task's agents agree. After a vote: the answer's share of the votes.",
     ),
     verdict: optional(verdict),
     partial: optional(z.object({ missing: z.array(z.number()) })).describe(

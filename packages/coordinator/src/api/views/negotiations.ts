@@ -1,0 +1,101 @@
+/**
+ * Computes the negotiation of a task when it is read, by replaying its steps. The results for the tasks read last are kept, so a task that is read again costs
+ * only its new steps.
+ */
+import { BoundedMap, CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
+import { evidenceOf, NegotiatingTeam } from "@triad/protocol/negotiation";
+import { eventText } from "../../rules/state/bodies.ts";
+import type { AgentRecord, StepRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import { Pace } from "./pace.ts";
+
+export type AgreedStep = StepRecord & { readonly agreement: number };
+
+/** A task's negotiation after its first steps. */
+export interface Negotiated {
+  readonly team: NegotiatingTeam;
+  /** After each of these steps. */
+  readonly agreements: number[];
+  /** Of the last step. Fences are unique, so this tells whether the steps were undone since, or the task's id was used again. */
+  fence: number | undefined;
+  /** The largest of all steps. See protocol/src/negotiation/secant.ts. */
+  secantSquare: number;
+  /** Why the last step's transition was refused. */
+  rejected: string | null;
+}
+
+const KEPT_BYTES = 4 * 1024 * 1024;
+const ENTRY_BYTES = 512;
+/** Replaying a step takes at most as long as reading a text of this length. */
+const STEP_COST = 32 * 1024;
+
+export class Negotiations {
+  private readonly state: Pick<StateReader, "step">;
+  private readonly kept = new BoundedMap<Negotiated>(KEPT_BYTES);
+
+  constructor(state: Pick<StateReader, "step">) {
+    this.state = state;
+  }
+
+  /** @param steps committed steps of the task, in order */
+  async agreed(task: string, steps: readonly StepRecord[]): Promise<readonly AgreedStep[]> {
+    const last = steps.at(-1)?.n ?? 0;
+    // The first step has one agent, which agrees with itself.
+    const agreements = last > 1 ? (await this.after(task, last, steps)).agreements : [];
+    return steps.map((step) => ({ ...step, agreement: step.agreement ?? agreements[step.n - 1] ?? 1 }));
+  }
+
+  /**
+   * Replays at least the steps up to `last`, as far as they still exist.
+   * @param read steps that the caller has read already
+   */
+  async after(task: string, last: number, read: readonly StepRecord[] = []): Promise<Negotiated> {
+    const stepAt = (n: number): StepRecord | undefined => (read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n));
+    const kept = this.kept.get(task);
+    // Taken out, so that no other reader changes it while this one rests.
+    this.kept.delete(task);
+    const negotiated: Negotiated =
+      kept !== undefined && stepAt(kept.agreements.length)?.fences[0] === kept.fence
+        ? kept
+        : { team: new NegotiatingTeam(), agreements: [], fence: undefined, secantSquare: 0, rejected: null };
+    const pace = new Pace();
+    for (let n = negotiated.agreements.length + 1; n <= last; n++) {
+      const step = stepAt(n);
+      if (step === undefined) return negotiated;
+      replay(negotiated, step);
+      if (pace.took(STEP_COST)) await pace.rest();
+    }
+    this.kept.set(task, negotiated, ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length);
+    return negotiated;
+  }
+
+  /** The mean evidence of each agent's latest steps that still exist. An agent without steps at feature level 2 has the profile that was stored. */
+  async profilesOf(agents: readonly AgentRecord[]): Promise<readonly Float32Array[]> {
+    const profiles: Float32Array[] = [];
+    const pace = new Pace();
+    for (const { manifest, profile, latest } of agents) {
+      const steps = (latest ?? []).flatMap(([task, n]) => this.state.step(task, n) ?? []).filter(({ agent }) => agent === manifest.name);
+      profiles.push(latest === undefined ? floatsFromBytes(profile) : meanEvidence(steps));
+      if (pace.took(steps.length * STEP_COST)) await pace.rest();
+    }
+    return profiles;
+  }
+}
+
+/** A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation begins after it. */
+function replay(negotiated: Negotiated, { agent, output, facts, terms, fences, agreement }: StepRecord): void {
+  const move = terms === undefined ? undefined : negotiated.team.step(agent, eventText(output).text, facts, terms);
+  negotiated.agreements.push(agreement ?? negotiated.team.agreement);
+  negotiated.fence = fences[0];
+  negotiated.secantSquare = Math.max(negotiated.secantSquare, move?.secantSquare ?? 0);
+  negotiated.rejected = move?.rejected ?? null;
+}
+
+function meanEvidence(steps: readonly StepRecord[]): Float32Array {
+  const mean = new Float32Array(CONTEXT_DIM);
+  for (const { output, facts } of steps) {
+    const evidence = evidenceOf(eventText(output).text, facts);
+    for (let k = 0; k < CONTEXT_DIM; k++) mean[k]! += evidence[k]! / steps.length;
+  }
+  return mean;
+}

@@ -1,0 +1,78 @@
+/**
+ * What the negotiation makes of a list of steps, from feature level 2 on. Nothing of it is stored: whoever reads a context or an agreement replays the steps
+ * here. docs/internals/theory.md has the definition.
+ */
+import type { FactsDelta } from "../json.ts";
+import { TEAM_MEMBERS_MAX } from "../limits.ts";
+import type { TranscriptEvent } from "../transcript.ts";
+import { CONTEXT_DIM, type NegotiationTerms } from "../triple.ts";
+import { evidenceOf, foldEvidence } from "./evidence.ts";
+import { agreementOf, type Move, negotiate, type TeamMember } from "./negotiation.ts";
+
+const ZEROS = new Float32Array(CONTEXT_DIM);
+
+export class NegotiatingTeam {
+  /** The agents with the latest steps, latest last. */
+  private members: readonly TeamMember[] = [];
+
+  /** The memory that its vectors take. */
+  get bytes(): number {
+    return 2 * this.members.length * ZEROS.byteLength;
+  }
+
+  /** C of the agent. All zeros if it is no member. It must not be changed. */
+  contextOf(agent: string): Float32Array {
+    return this.memberOf(agent)?.context ?? ZEROS;
+  }
+
+  /** How much the contexts of all members point in one direction, in [0, 1]. */
+  get agreement(): number {
+    return agreementOf(this.members.map(({ context }) => context));
+  }
+
+  /** The agent gets a step. If another agent had the step before, it takes its rounds. A newcomer starts with zeros. */
+  receive(agent: string, terms: NegotiationTerms): void {
+    const last = this.members.at(-1);
+    if (last === undefined || last.agent === agent) return;
+    const known = this.memberOf(agent);
+    this.move(agent, known?.context ?? ZEROS, known?.evidence ?? ZEROS, terms);
+  }
+
+  /** A whole step: the agent receives it, adds what it settled to its evidence, and takes its rounds. The very first agent starts at its evidence. */
+  step(agent: string, output: string, facts: FactsDelta, terms: NegotiationTerms): Move {
+    this.receive(agent, terms);
+    const known = this.memberOf(agent);
+    const settled = evidenceOf(output, facts);
+    return this.move(agent, known?.context ?? settled, known === undefined ? settled : foldEvidence(known.evidence, settled), terms);
+  }
+
+  private memberOf(agent: string): TeamMember | undefined {
+    return this.members.find((member) => member.agent === agent);
+  }
+
+  private move(agent: string, context: Float32Array, evidence: Float32Array, terms: NegotiationTerms): Move {
+    const others = this.members.filter((member) => member.agent !== agent).slice(1 - TEAM_MEMBERS_MAX);
+    const move = negotiate([...others, { agent, context, evidence, quality: terms[3] ?? 1 }], others.length, terms);
+    this.members = move.members;
+    return move;
+  }
+}
+
+/**
+ * C of the agent that gets the step after these events.
+ * @param trust the quality of each agent, for a team with trust weights
+ */
+export function contextAfter(
+  events: readonly TranscriptEvent[],
+  agent: string,
+  terms: NegotiationTerms,
+  trust?: Readonly<Record<string, number>>,
+): Float32Array {
+  const [alpha, lambda, beta] = terms;
+  const termsOf = (name: string): NegotiationTerms =>
+    trust !== undefined && Object.hasOwn(trust, name) ? [alpha, lambda, beta, trust[name] ?? 1] : terms;
+  const team = new NegotiatingTeam();
+  for (const { type, by, text, facts } of events) if (type === "step") team.step(by, text, facts, termsOf(by));
+  team.receive(agent, terms);
+  return team.contextOf(agent).slice();
+}
