@@ -32,9 +32,9 @@ class LongestFirst extends BaseSequencer {
 /** For tests that hang. Everything that a test waits for has its own shorter limit and error message. Long enough for a busy machine. */
 const timeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 
-/** For the processes that tests start. The tests themselves always import the source (scripts/suite/bundles.ts). */
-const { TESTS_NODE_OPTIONS } = process.env;
-const env = TESTS_NODE_OPTIONS === undefined ? {} : { NODE_OPTIONS: TESTS_NODE_OPTIONS };
+/** For the processes and threads that tests start. The tests themselves always import the source (packages/testkit/src/bundles.ts). */
+const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
+const bundles = option === undefined ? {} : { env: { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() }, execArgv: [`${option}?threads`] };
 
 /** Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. */
 const experimental = { viteModuleRunner: false };
@@ -48,7 +48,7 @@ export default defineConfig({
           ...{
             ...timeouts,
             name: "cores",
-            env,
+            ...bundles,
             experimental,
             include: ALL,
             exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
@@ -63,7 +63,7 @@ export default defineConfig({
         test: {
           ...timeouts,
           name: "processes",
-          env,
+          ...bundles,
           experimental,
           include: PROCESSES,
           exclude: ["**/node_modules/**", ...EXPERIMENTS],

@@ -1,9 +1,8 @@
 /** The parts of scripts/test in the order in which they run. Parts that fail fast come first. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { saveCompiledCode } from "@triad/testkit";
+import { bundle, bundlesOption } from "@triad/testkit";
 import { adoption } from "./adoption.ts";
-import { bundleProcesses } from "./bundles.ts";
 import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { frameworks } from "./frameworks.ts";
@@ -76,9 +75,8 @@ const tests: Part = {
   prepare: () => installMissing(NEEDING),
   run: async (root) => {
     const packages = join(root, "packages");
-    const options = `${process.env["NODE_OPTIONS"] ?? ""} ${await bundleProcesses(packages)}`.trim();
-    saveCompiledCode(packages, { ...process.env, NODE_OPTIONS: options });
-    return vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_NODE_OPTIONS: options });
+    await bundle(packages, process.env);
+    return vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(packages) });
   },
 };
 

@@ -32,6 +32,7 @@ const accepted: string[] = [];
 
 beforeAll(async () => {
   installation = new Installation(release);
+  await installation.prepare();
   ledger = new Ledger();
   const team = installation.add(teamFile("orders"));
   // The first release does not support limits for a model.

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 
 export async function lightGet(url: string, token: string | undefined, signal: AbortSignal): Promise<IncomingMessage> {
-  const { get } = url.startsWith("https:") ? await import("node:https") : await import("node:http");
+  const { get } = process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http") as typeof import("node:http");
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   return new Promise((resolve, reject) => get(url, { headers, signal }, resolve).on("error", reject));
 }

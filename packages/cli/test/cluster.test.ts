@@ -29,6 +29,7 @@ interface Report {
 
 const FIXTURES = join(import.meta.dirname, "fixtures");
 const TEAM = join(FIXTURES, "team.ts");
+const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} --import ${pathToFileURL(join(FIXTURES, "fake-cluster.ts")).href}`;
 
 let folder = "";
 let files: ClusterFiles;
@@ -38,7 +39,7 @@ let extra: Record<string, string> = {};
 const SMALL = { TRIAD_COORDINATORS: "1", TRIAD_WORKERS: "1" } as const;
 
 function triad(...args: string[]): Promise<Ran> {
-  const env = { NODE_OPTIONS: `--import ${pathToFileURL(join(FIXTURES, "fake-cluster.ts")).href}`, FAKE_CLUSTER_DIR: folder, ...extra };
+  const env = { NODE_OPTIONS, FAKE_CLUSTER_DIR: folder, ...extra };
   return runTriad(args, { cwd: folder, env });
 }
 const upArgs = (...more: string[]): string[] => [
@@ -60,10 +61,7 @@ async function up(...more: string[]): Promise<Report> {
 }
 async function upInForeground(): Promise<{ child: ChildProcessByStdio<null, Readable, Readable>; ended: Promise<number | null> }> {
   const args = upArgs().filter((word) => word !== "--detach");
-  const env = cleanEnvironment({
-    NODE_OPTIONS: `--import ${pathToFileURL(join(FIXTURES, "fake-cluster.ts")).href}`,
-    FAKE_CLUSTER_DIR: folder,
-  });
+  const env = cleanEnvironment({ NODE_OPTIONS, FAKE_CLUSTER_DIR: folder });
   const child = spawn(process.execPath, [ENTRY, ...args], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
   return { child, ended: new Promise((resolve) => child.once("exit", resolve)) };
 }

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { zstdDecompressSync } from "node:zlib";
-import { saveCompiledCode } from "@triad/testkit";
+import { bundle, bundlesOption } from "@triad/testkit";
 
 const root = resolve(import.meta.dirname, "../../..");
 const archiveOf = (release: string): string => join(root, `test/released/packages-${release}.tar.zst`);
@@ -48,15 +48,20 @@ export class Installation implements Disposable {
     mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
     cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), { recursive: true, verbatimSymlinks: true });
+  }
+
+  /** Bundles both versions. Then the released one is installed. */
+  async prepare(): Promise<void> {
     for (const version of ["current", "released"] as const) {
       this.install(version);
-      saveCompiledCode(join(this.folder, "packages"), { ...process.env, ...this.env });
+      await bundle(join(this.folder, "packages"), { ...process.env, ...this.env });
     }
   }
 
-  /** For processes of this installation. Both versions have the same paths, so each needs its own folder for compiled code. Both run their source. */
+  /** For processes of this installation. Both versions have the same paths, so each needs its own folder for compiled code. */
   get env(): Readonly<Record<string, string>> {
-    return { NODE_COMPILE_CACHE: join(this.folder, "packages/.compiled"), NODE_OPTIONS: "" };
+    const packages = join(this.folder, "packages");
+    return { NODE_COMPILE_CACHE: join(packages, ".compiled"), NODE_OPTIONS: bundlesOption(packages) };
   }
 
   /** The entry file of the installed version. */
