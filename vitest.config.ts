@@ -34,7 +34,7 @@ const timeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 
 /** For the processes and threads that tests start. The tests themselves always import the source (packages/testkit/src/bundles.ts). */
 const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
-const bundles = option === undefined ? {} : { env: { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() }, execArgv: [`${option}?threads`] };
+const env = option === undefined ? {} : { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() };
 
 /** Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. */
 const experimental = { viteModuleRunner: false };
@@ -48,7 +48,7 @@ export default defineConfig({
           ...{
             ...timeouts,
             name: "cores",
-            ...bundles,
+            env,
             experimental,
             include: ALL,
             exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
@@ -63,7 +63,7 @@ export default defineConfig({
         test: {
           ...timeouts,
           name: "processes",
-          ...bundles,
+          env,
           experimental,
           include: PROCESSES,
           exclude: ["**/node_modules/**", ...EXPERIMENTS],

@@ -354,7 +354,10 @@ describe("TypeScript", () => {
   beforeAll(() => {
     for (const { file } of lintCases) rmSync(join(house, file), { force: true });
     for (const { file, source } of typeCases) lay(file, source);
-    const run = spawnSync(join(root, "node_modules/.bin/tsc"), ["-b", PURE, "--pretty", "false"], { cwd: house, encoding: "utf8" });
+    const run = spawnSync(join(root, "node_modules/.bin/tsc"), ["-b", PURE, "--checkers", "1", "--pretty", "false"], {
+      cwd: house,
+      encoding: "utf8",
+    });
     output = run.stdout;
   });
 

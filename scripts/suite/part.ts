@@ -28,7 +28,7 @@ export interface Part {
   readonly prepare?: () => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
-  /** This part mostly waits. If the part of this name comes right before it, both run at the same time, and this one's output follows. */
+  /** If the part of this name comes right before it, both run at the same time, and this one's output follows. */
   readonly beside?: string;
   /** The part runs only if it is named. */
   readonly onRequest?: true;
@@ -54,8 +54,8 @@ export function runCommand(
 }
 
 /** Runs a tool that counts as one check. */
-export async function passOrFail(command: string, args: readonly string[], cwd: string): Promise<Counts> {
-  return (await runCommand(command, args, cwd)) === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
+export async function passOrFail(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): Promise<Counts> {
+  return (await runCommand(command, args, cwd, env)) === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
 }
 
 /** Runs `use` with a temporary folder and always removes it afterwards. */

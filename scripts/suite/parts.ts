@@ -13,13 +13,15 @@ import { realModel, tarballs } from "./tarballs.ts";
 const lint: Part = {
   name: "lint",
   does: "biome check: format, rules, and which folder may import which",
+  beside: "types",
   run: (root) => passOrFail("biome", ["check", "--error-on-warnings"], root),
 };
 
 const types: Part = {
   name: "types",
   does: "tsc -b: every package, the tests and the teams",
-  run: (root) => passOrFail("tsc", ["-b"], root),
+  // Each further checker repeats much of the work. With one, and fewer garbage collections, it takes as long on two cores, but leaves one of them free.
+  run: (root) => passOrFail("tsc", ["-b", "--checkers", "1"], root, { GOGC: "400" }),
 };
 
 const unused: Part = {
@@ -127,8 +129,8 @@ const released: Part = {
 };
 
 export const PARTS: readonly Part[] = [
-  lint,
   types,
+  lint,
   unused,
   tests,
   tarballs,

@@ -173,7 +173,7 @@ async function checkParts(root: string, outside: OutsideProject, project: string
   });
   await checks.check("tsc over every export of every package, libraries checked too", async () => {
     writeFileSync(join(project, "exports.ts"), typesOf(specifiers(root)));
-    const ran = await run("npx", ["tsc", "--skipLibCheck", "false"]);
+    const ran = await run("npx", ["tsc", "--checkers", "1", "--skipLibCheck", "false"]);
     rmSync(join(project, "exports.ts"));
     assert(ran.code === 0, "tsc", ran);
   });

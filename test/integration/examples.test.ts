@@ -200,7 +200,10 @@ describe("the examples in the documentation", () => {
     }
     // One deliberate error must be found. Otherwise the check would not find any.
     writeFileSync(join(folder, "types", "wrong.ts"), "export const wrong: number = 'no number';\n");
-    const { stdout } = spawnSync("tsc", ["-b", "types", "declaring", "--pretty", "false"], { cwd: folder, encoding: "utf8" });
+    const { stdout } = spawnSync("tsc", ["-b", "types", "declaring", "--checkers", "1", "--pretty", "false"], {
+      cwd: folder,
+      encoding: "utf8",
+    });
     expect(stdout).toMatch(/^types\/wrong\.ts\(1,14\): error [^\n]*\n$/);
   });
 

@@ -27,8 +27,10 @@ const asInTheSource: Plugin = {
       const { path: file } = await bundler.resolve(path, { kind, resolveDir, pluginData: APART });
       return { path: pathToFileURL(file).href, external: true };
     });
-    // Resolved by Node, so that a test can put a stand-in there.
-    bundler.onResolve({ filter: /^@triad\// }, ({ path, kind }) => (kind === "dynamic-import" ? { path, external: true } : undefined));
+    // Left to Node: a test may put a stand-in there, and a chunk with CommonJS would lack its named exports.
+    bundler.onResolve({ filter: /^(?:@triad\/|pino$)/ }, ({ path, kind }) =>
+      kind === "dynamic-import" ? { path, external: true } : undefined,
+    );
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const place = JSON.stringify({ url: pathToFileURL(path).href, dirname: dirname(path), filename: path }).slice(1, -1);
       const resolve = `resolve: (name) => require("node:url").pathToFileURL(require("node:module").createRequire(${JSON.stringify(path)}).resolve(name)).href`;
@@ -37,10 +39,10 @@ const asInTheSource: Plugin = {
   },
 };
 
-/** With `?threads`, the main thread keeps the source. */
+/** The main thread of a test keeps the source. */
 const hookOf = (bundles: Readonly<Record<string, string>>): string => `
 const bundles = new Map(Object.entries(${JSON.stringify(bundles)}));
-if (!import.meta.url.endsWith("?threads") || !process.getBuiltinModule("node:worker_threads").isMainThread)
+if (!process.argv[1]?.includes("/vitest/") || !process.getBuiltinModule("node:worker_threads").isMainThread)
   process.getBuiltinModule("node:module").registerHooks({
     resolve(specifier, context, next) {
       const found = next(specifier, context);

@@ -3,6 +3,7 @@
  * The dispatcher itself remembers only what it last sent, so a new leader compares heartbeats with Φ instead of replaying anything.
  */
 import {
+  BoundedMap,
   type DispatchBody,
   type DispatchItem,
   encodeDispatchBody,
@@ -54,12 +55,14 @@ const BODY_BYTES_MAX: number = limits.FRAME_BYTES_MAX - 2 * ITEM_BYTES;
 /** Entries for ended fences are removed once `sent` is larger than this. */
 const SENT_MIN = 4_096;
 
+const WORKERS_KEPT = 65_536;
+
 export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
   private readonly numbers = new Map<string, number>();
   /** Worker → its token, if its heartbeats say that it computes contexts itself. */
-  private readonly negotiating = new Map<string, number>();
+  private readonly negotiating = new BoundedMap<number>(WORKERS_KEPT);
   private readonly sent = new Map<number, Sent>();
   private readonly transcripts = new SentTranscripts();
   private readonly due = new Map<string, Set<number>>();
@@ -73,7 +76,6 @@ export class Dispatcher {
   /** Starts a new term: numbering restarts, and nothing counts as sent. */
   reset(): void {
     this.numbers.clear();
-    this.negotiating.clear();
     this.sent.clear();
     this.transcripts.clear();
     this.due.clear();
@@ -82,7 +84,6 @@ export class Dispatcher {
   /** A worker was lost. Its numbering is kept while Φ knows its name, in case the same process comes back. */
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
-    this.negotiating.delete(worker);
     const tx = this.ports.state;
     for (const id of this.numbers.keys()) if (tx.worker(id) === undefined) this.numbers.delete(id);
   }
@@ -123,13 +124,17 @@ export class Dispatcher {
     if (this.ports.messenger.connected) this.ports.messenger.toWorker(worker, message);
   }
 
+  /** Followers call this too. Otherwise a new leader would compute all contexts itself until the next heartbeats. */
+  hear({ worker, token, level = 0 }: Heartbeat): void {
+    if (!storesContexts(level)) this.negotiating.set(worker, token, 1);
+  }
+
   /**
    * Compares the steps that a worker runs with those that Φ assigns to it. Fences from `fenceMax` on belong to entries that are not applied here, so
    * this coordinator can't tell whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
     const held = this.ports.index.heldBy(heartbeat.worker);
-    if (!storesContexts(heartbeat.level ?? 0)) this.negotiating.set(heartbeat.worker, heartbeat.token);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
     const sameTerm = heartbeat.echoTerm === this.ports.term();

@@ -88,6 +88,7 @@ export class Replica {
   private readonly checkpointing: StateCheckpoints;
   private readonly publisher: CommitPublisher;
   readonly stateMetrics: StateMetrics;
+  private readonly dispatcher: Dispatcher;
   private append: (data: Uint8Array) => ProposeOutcome = () => ({ ok: false, reason: "notLeader", leader: 0 });
   private soft: SoftStateReport = { leader: 0, role: "StateFollower", term: 0 };
   private ready = false;
@@ -125,7 +126,7 @@ export class Replica {
         return plan;
       },
     });
-    const dispatcher = new Dispatcher({
+    this.dispatcher = new Dispatcher({
       state,
       index: this.index,
       clock,
@@ -140,7 +141,7 @@ export class Replica {
       index: this.index,
       waiting,
       directory,
-      dispatcher,
+      dispatcher: this.dispatcher,
       clock,
       messenger,
       warn: ports.warn,
@@ -205,6 +206,7 @@ export class Replica {
   }
 
   heartbeat(message: Heartbeat): void {
+    this.dispatcher.hear(message);
     if (this.leads) this.duties.heartbeat(message);
   }
 

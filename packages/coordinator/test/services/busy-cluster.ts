@@ -108,7 +108,7 @@ export class BusyCluster {
     const { replica, state } = this.leader;
     const fences = [...replica.index.heldBy("w1").keys()];
     const beat = { worker: "w1", bootId: "b1", token: state.worker("w1")?.token ?? 0, fences };
-    replica.heartbeat({ kind: "heartbeat", ...beat, echoTerm: 1, echoNo: 0, threads: 2, inFlight: 0, lagMs: 0 });
+    replica.heartbeat({ kind: "heartbeat", ...beat, echoTerm: 1, echoNo: 0, threads: 2, inFlight: 0, lagMs: 0, level: FEATURE_LEVEL });
     for (const [i, from] of this.all.entries()) for (const to of this.all) if (to !== from) to.replica.hear(statusOf(from, `c${i}`));
   }
 }
