@@ -31,6 +31,7 @@ import {
   decodeMessage,
   encodeCommands,
   encodeMessage,
+  FEATURE_LEVEL,
   type InboxMessage,
 } from "../packages/protocol/src/index.ts";
 import team from "./shared/noop-team.ts";
@@ -121,7 +122,6 @@ async function commit(proposed: readonly Command[]): Promise<readonly InboxMessa
 
 /** Finishes each dispatched step by handing over to the other agent, endlessly. */
 function finish(messages: readonly InboxMessage[]): readonly Command[] {
-  const evidence = { vector: new Uint8Array(256).map((_, i) => (i * 37) & 255), scale: 0.2 };
   return messages.flatMap((message) =>
     message.kind !== "dispatch"
       ? []
@@ -131,7 +131,6 @@ function finish(messages: readonly InboxMessage[]): readonly Command[] {
             ...{ task, step, member, fence },
             output: String(process.hrtime.bigint()),
             facts: { [`fact-${step % FACTS}`]: step },
-            evidence,
             usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 },
             serviceMs: 0.1,
             next: { kind: "handoff", to: agent === "ping" ? "pong" : "ping" },
@@ -144,7 +143,10 @@ function finish(messages: readonly InboxMessage[]): readonly Command[] {
 const manifest = manifestOf(team);
 const digest = digestOf(manifest, sha256);
 await commit([{ type: "RegisterTeam", manifest, digest }]);
-for (const worker of WORKERS) await commit([{ type: "RegisterWorker", worker, bootId: "b", digest, pid: 1, threads: 2, http: "" }]);
+for (const worker of WORKERS) {
+  await commit([{ type: "RegisterWorker", worker, bootId: "b", digest, pid: 1, threads: 2, http: "" }]);
+  dispatcher.hear({ worker, token: state.worker(worker)?.token ?? 0, level: FEATURE_LEVEL });
+}
 let got = await commit(
   Array.from({ length: conversations }, (_, i): Command => {
     const name = String(i).padStart(26, "0");

@@ -41,7 +41,7 @@ describe("scripts/test", () => {
     const refused = suite("lint", "everything");
     expect([refused.status, refused.stdout]).toEqual([2, ""]);
     expect(refused.stderr).toMatch(
-      /^scripts\/test: "everything" is not a part of the tests; .* lint, types, unused, tests, .*acceptance\n$/,
+      /^scripts\/test: "everything" is not a part of the tests; .* types, lint, unused, tests, .*acceptance\n$/,
     );
   });
 });

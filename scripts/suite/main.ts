@@ -30,12 +30,11 @@ function chosenParts(args: readonly string[]): readonly Part[] | string {
 
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {
   const results: PartResult[] = [];
-  const prepared = parts.map((part) => part.prepare?.());
-  let beside: (() => Promise<PartResult>) | undefined;
+  const prepared = parts.map((part) => part.prepare?.(root));
+  const beside = new Map<Part, () => Promise<PartResult>>();
   for (const [i, part] of parts.entries()) {
-    const next = parts[i + 1];
-    const started = beside;
-    beside = next?.beside === part.name ? startBeside(next) : undefined;
+    for (const later of parts) if (later.beside === part.name) beside.set(later, startBeside(later));
+    const started = beside.get(part);
     if (started !== undefined) {
       results.push(await started());
       continue;

@@ -24,11 +24,11 @@ export interface Part {
   readonly name: string;
   /** One line for --help. */
   readonly does: string;
-  /** Downloads what the part needs, while the parts before it run. */
-  readonly prepare?: () => Promise<void>;
+  /** Downloads or builds what the part needs, while the parts before it run. */
+  readonly prepare?: (root: string) => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
-  /** If the part of this name comes right before it, both run at the same time, and this one's output follows. */
+  /** If the earlier part of this name runs too, both run at the same time, and this one's output follows. */
   readonly beside?: string;
   /** The part runs only if it is named. */
   readonly onRequest?: true;

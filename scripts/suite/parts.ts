@@ -27,6 +27,7 @@ const types: Part = {
 const unused: Part = {
   name: "unused",
   does: "knip: unused files, exports and dependencies",
+  beside: "types",
   run: (root) => passOrFail("knip", ["--no-progress"], root),
 };
 
@@ -74,12 +75,9 @@ function vitest(root: string, projects: readonly string[], more: readonly string
 const tests: Part = {
   name: "tests",
   does: "vitest run: properties, scenarios, simulations, integration over a real nats-server and real processes",
-  prepare: () => installMissing(NEEDING),
-  run: async (root) => {
-    const packages = join(root, "packages");
-    await bundle(packages, process.env);
-    return vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(packages) });
-  },
+  prepare: async (root) => void (await Promise.all([installMissing(NEEDING), bundle(join(root, "packages"), process.env)])),
+  run: async (root) =>
+    vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(join(root, "packages")) }),
 };
 
 const mutants: Part = {

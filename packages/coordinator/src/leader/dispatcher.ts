@@ -125,7 +125,7 @@ export class Dispatcher {
   }
 
   /** Followers call this too. Otherwise a new leader would compute all contexts itself until the next heartbeats. */
-  hear({ worker, token, level = 0 }: Heartbeat): void {
+  hear({ worker, token, level = 0 }: Pick<Heartbeat, "worker" | "token" | "level">): void {
     if (!storesContexts(level)) this.negotiating.set(worker, token, 1);
   }
 

@@ -35,6 +35,7 @@ import { StateCheckpoints } from "./state-checkpoints.ts";
 import { StateMetrics } from "./state-metrics.ts";
 import { Backlog, isRoutine } from "./storing/backlog.ts";
 import { type CheckpointBus, CheckpointExchange, type SharedCheckpoint } from "./storing/checkpoint-exchange.ts";
+import { StoringChoice } from "./storing/storing-choice.ts";
 
 /** Φ on disk, with its cache. */
 export interface AppliedState extends StateReader, Checkpointable {
@@ -82,6 +83,7 @@ export class Replica {
   private readonly duties: LeaderDuties;
   private readonly load: Load;
   private readonly listeners = new Set<Listener>();
+  private readonly choice: StoringChoice;
   private readonly backlog: Backlog;
   private readonly exchange: CheckpointExchange;
   private readonly readers: IndexWaiters;
@@ -152,8 +154,10 @@ export class Replica {
     });
     this.stateMetrics = new StateMetrics(ports);
     this.exchange = new CheckpointExchange({ ...ports, leads, offer: (checkpoint) => this.backlog.offer(checkpoint) });
+    this.choice = new StoringChoice(ports);
     this.backlog = new Backlog({
       ...ports,
+      choice: this.choice,
       exchange: this.exchange,
       apply: (entry) => this.applyOne(entry),
       adopt: (checkpoint, term) => this.adopt(checkpoint, term),
@@ -217,7 +221,7 @@ export class Replica {
 
   /** Tells the listener of each entry at once, with its events. A follower applies all entries as long as it has such a listener. */
   onApplied(listener: Listener): () => void {
-    const ends = [this.onAdvanced(listener), this.backlog.follow()];
+    const ends = [this.onAdvanced(listener), this.choice.follow()];
     return () => {
       for (const end of ends.splice(0)) end();
     };
@@ -231,12 +235,12 @@ export class Replica {
 
   /** See {@link Backlog.isStoring}. */
   get isStoring(): boolean {
-    return this.backlog.isStoring;
+    return this.choice.isStoring;
   }
 
   /** Calls the listener whenever `isStoring` has changed. */
   onStoring(listener: () => void): void {
-    this.backlog.onChange(listener);
+    this.choice.onChange(listener);
   }
 
   /** Somebody reads the state here. Resolves when it has all that is known to be committed. A follower applies all entries for a while. */
@@ -266,7 +270,7 @@ export class Replica {
       this.queue.abandon("lost");
     }
     if (!isLeader) this.ready = false;
-    this.backlog.roleChanged(state.role === "StateFollower" && state.leader !== 0);
+    this.choice.roleChanged(state.role === "StateFollower" && state.leader !== 0);
   }
 
   /**

@@ -2,7 +2,8 @@
 import { isRoutineEntry } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CHECK_MS, LATE_MS, PAUSE_MS, READER_MS } from "../../src/leader/storing/backlog.ts";
+import { LATE_MS, PAUSE_MS, READER_MS } from "../../src/leader/storing/backlog.ts";
+import { CHECK_MS } from "../../src/leader/storing/storing-choice.ts";
 import { hashWrites } from "../../src/rules/state/checkpoint.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { AgentRecord } from "../../src/rules/state/records.ts";

@@ -19,7 +19,12 @@ const interval = fc.record({ writes: fc.array(write, { minLength: 1 }), applied:
 const contentOf = (store: StateStore): unknown => [
   store.applied.index,
   store.checkpoint,
-  ...[store, store.history].map((state) => [KEYS.map((key) => state.get(key)), [...state.list("fact/a/")], [...state.list("worker/")]]),
+  ...[store, store.history].map((state) => [
+    KEYS.map((key) => state.get(key)),
+    [...state.list("fact/a/")],
+    [...state.list("worker/")],
+    [...state.first("fact/a/", 1)],
+  ]),
 ];
 
 it("an adopted checkpoint replaces what was applied of it, in memory and on disk", async () => {

@@ -4,17 +4,16 @@
  *
  * B1: Entries are applied in order. A checkpoint is stored only if it follows this coordinator's last one, and its last entry is committed here. It replaces only
  * routine entries, because others also change what lies outside the state, such as the directory of members.
- * B2: All followers compute the first checkpoint in every CHECK_MS of log time themselves. So they notice a leader that keeps computing wrongly.
+ * B2: storing-choice.ts decides whether the next checkpoint is awaited or computed.
  * B3: While no entry comes, the backlog is applied. The leader may be gone, and the backlog must not delay its successor.
  * B4: A backlog is applied in slices, so that this coordinator keeps voting and acknowledging. Only a change of the members does not wait.
  */
 import { type Command, isRoutineEntry } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import type { Entry } from "../../raft/types.ts";
-import { marksRoutine } from "../../rules/released/older-levels.ts";
 import type { Checkpointable } from "../../rules/state/checkpoint.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { CheckpointExchange, SharedCheckpoint } from "./checkpoint-exchange.ts";
+import type { StoringChoice } from "./storing-choice.ts";
 
 /** These only advance tasks. Keys, teams, workers and settings must be known at once, because every request depends on them. */
 const ROUTINE: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
@@ -24,12 +23,6 @@ const ROUTINE: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
 
 export const isRoutine = ({ type }: Command): boolean => ROUTINE.has(type);
 
-/** The cluster is busy if a checkpoint had this many commands. A checkpoint covers a second at most. Below, applying takes a few per cent of a core. */
-const BUSY_COMMANDS = 256;
-/** With more bytes per command, sending a checkpoint takes longer than computing it. */
-const COMMAND_BYTES_MAX = 4_096;
-/** B2 */
-export const CHECK_MS = 10_000;
 /** After a read, a follower applies all entries for this long. So only the first of several reads waits for the backlog. */
 export const READER_MS = 5_000;
 /** A checkpoint that takes longer is given up. The network may be too slow for it, so the follower then applies all entries for PAUSE_MS. */
@@ -46,9 +39,9 @@ const OFFERS_KEPT = 2;
 
 export interface BacklogPorts {
   readonly clock: Clock;
-  readonly state: Checkpointable & StateReader;
+  readonly state: Checkpointable;
   readonly exchange: Pick<CheckpointExchange, "listen" | "isConfirmed">;
-  readonly appliesAll: boolean;
+  readonly choice: StoringChoice;
   /** The end of the log when this process started. The leader has sent the checkpoints up to here long ago. */
   readonly replayedTo: number;
   readonly apply: (entry: Entry) => void;
@@ -61,22 +54,13 @@ export interface BacklogPorts {
 
 export class Backlog {
   private readonly ports: BacklogPorts;
-  private readonly listeners: (() => void)[] = [];
   private entries: Entry[] = [];
   private offers: SharedCheckpoint[] = [];
   /** Entries up to this index can't wait. */
   private neededTo = 0;
   private urgent = 0;
-  private follows = false;
-  private isBusy = false;
-  /** Listeners that need every entry. */
-  private followed = 0;
-  private appliesUntilMs = Number.NEGATIVE_INFINITY;
-  private storing = false;
   /** Since when this follower waits for the next checkpoint. Undefined if it computes that one. */
   private awaitedSinceMs: number | undefined;
-  /** Of the last checkpoint: `Φ.seq` and `Φ.at`. */
-  private last: { readonly seq: number; readonly at: number } | undefined;
   private quietLooks = 0;
   private cancelLook: (() => void) | undefined;
   private isSliceDue = false;
@@ -84,20 +68,12 @@ export class Backlog {
 
   constructor(ports: BacklogPorts) {
     this.ports = ports;
-  }
-
-  /** True if this follower stores the leader's checkpoints. Its tasks are then up to a second old. */
-  get isStoring(): boolean {
-    return this.storing;
+    ports.choice.onChange(() => this.chosen());
   }
 
   /** The index of the last committed entry that is not routine. */
   get urgentIndex(): number {
     return this.urgent;
-  }
-
-  onChange(listener: () => void): void {
-    this.listeners.push(listener);
   }
 
   /** Takes committed entries, and applies those that can't wait. */
@@ -128,70 +104,33 @@ export class Backlog {
 
   /** Somebody reads the state. Returns the last index that is known to be committed. */
   read(): number {
-    this.applyFor(READER_MS);
+    this.ports.choice.applyFor(READER_MS);
     return this.entries.at(-1)?.index ?? 0;
   }
 
-  /** All entries are applied until the returned function is called, which must happen once. */
-  follow(): () => void {
-    this.followed++;
-    this.decide();
-    return () => {
-      this.followed--;
-    };
-  }
-
-  /** @param follows this coordinator is a follower and knows its leader */
-  roleChanged(follows: boolean): void {
-    this.follows = follows;
-    this.isBusy = false;
-    this.decide();
-  }
-
-  /** The state is at a checkpoint, which has this many bytes. Decides how it gets to the next one. */
-  reached(bytes: number): void {
-    const { state } = this.ports;
-    const { seq, at } = state.meta();
-    const { last = { seq, at } } = this;
-    this.last = { seq, at };
-    const commands = seq - last.seq;
-    this.isBusy = marksRoutine(state.level()) && commands >= BUSY_COMMANDS && bytes <= commands * COMMAND_BYTES_MAX;
-    this.decide(true);
-    const isChecked = Math.floor(at / CHECK_MS) !== Math.floor(last.at / CHECK_MS); // Follows B2.
-    this.awaitedSinceMs = this.storing && !isChecked ? this.ports.clock.monotonicMs() : undefined;
+  /** The state is at a checkpoint, which has this many bytes unless it came as a snapshot. Decides how it gets to the next one. */
+  reached(bytes: number | undefined): void {
+    this.awaitedSinceMs = this.ports.choice.reached(bytes) ? this.ports.clock.monotonicMs() : undefined;
   }
 
   /** A snapshot replaced the state. */
   restored(): void {
     const { index } = this.ports.state.applied;
     this.entries = this.entries.filter((entry) => entry.index > index);
-    this.last = undefined;
-    this.reached(0);
+    this.reached(undefined);
   }
 
   stop(): void {
     this.isStopped = true;
     this.cancelLook?.();
-    this.roleChanged(false);
+    this.ports.choice.roleChanged(false);
   }
 
-  private applyFor(ms: number): void {
-    this.appliesUntilMs = Math.max(this.appliesUntilMs, this.ports.clock.monotonicMs() + ms);
-    this.decide();
-  }
-
-  /** Storing may end at any time. It begins only at a checkpoint, so that the leader hears of it before the next one. */
-  private decide(mayBegin = false): void {
-    const { appliesAll, clock, exchange } = this.ports;
-    const isUnread = this.followed === 0 && clock.monotonicMs() >= this.appliesUntilMs;
-    const storing = (this.storing || mayBegin) && this.follows && this.isBusy && isUnread && !appliesAll;
-    if (storing === this.storing) return;
-    this.storing = storing;
+  private chosen(): void {
     this.awaitedSinceMs = undefined;
     this.offers = [];
-    exchange.listen(storing);
+    this.ports.exchange.listen(this.ports.choice.isStoring);
     this.soon();
-    for (const listener of this.listeners) listener();
   }
 
   private soon(): void {
@@ -224,7 +163,7 @@ export class Backlog {
       }
     }
     advanced();
-    if (this.storing) this.cancelLook ??= clock.schedule(LOOK_MS, () => this.look());
+    if (this.ports.choice.isStoring) this.cancelLook ??= clock.schedule(LOOK_MS, () => this.look());
   }
 
   private isDue({ index }: Entry): boolean {
@@ -254,12 +193,11 @@ export class Backlog {
   private look(): void {
     this.cancelLook = undefined;
     this.quietLooks++;
-    if (this.quietLooks >= IDLE_LOOKS) this.isBusy = false;
-    this.decide();
+    if (this.quietLooks >= IDLE_LOOKS) this.ports.choice.idle();
     const waitedMs = this.ports.clock.monotonicMs() - (this.awaitedSinceMs ?? Number.POSITIVE_INFINITY);
     if (waitedMs > LATE_MS && this.entries.length > 0 && this.quietLooks < QUIET_LOOKS) {
       this.ports.warn("the leader's checkpoint did not come in time; this follower applies all entries for a while", { waitedMs });
-      this.applyFor(PAUSE_MS);
+      this.ports.choice.applyFor(PAUSE_MS);
     }
     this.work(0);
   }

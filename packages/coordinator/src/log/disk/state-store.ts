@@ -14,6 +14,7 @@ import type { Checkpoint, ForeignCheckpoint, StoredForms } from "../../rules/sta
 import { compareKeys } from "../../rules/state/keys.ts";
 import type { StateRecord } from "../../rules/state/records.ts";
 import { StateReader } from "../../rules/state/state-reader.ts";
+import { ListHeads } from "./list-heads.ts";
 import { assertLooksSound } from "./lmdb-file.ts";
 import { RecordCache } from "./record-cache.ts";
 import { KINDS, type Kind, kindOf } from "./record-kinds.ts";
@@ -52,7 +53,7 @@ class History extends StateReader implements HistoryReader {
   }
 
   first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
-    return this.store.first(prefix, limit);
+    return this.store.first(prefix, limit, false);
   }
 
   last(prefix: string, limit: number, below?: string): ReadonlyMap<string, StateRecord> {
@@ -67,6 +68,7 @@ export class StateStore extends StateReader {
   private readonly unflushed = new UnflushedWrites();
   private readonly records = new RecordCache();
   private readonly lists = new BoundedMap<Map<string, StateRecord>>(LISTS_CACHED);
+  private readonly heads = new ListHeads();
   private readonly pages = new BoundedMap<StateRecord>(PAGES_CACHED);
   private readonly onFailure: (error: Error) => void;
   private flushing: Promise<void> | undefined;
@@ -133,8 +135,8 @@ export class StateStore extends StateReader {
     return found;
   }
 
-  first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
-    return this.read(prefix, limit);
+  first(prefix: string, limit: number, mayCache = true): ReadonlyMap<string, StateRecord> {
+    return mayCache ? this.heads.first(prefix, limit, (more) => this.read(prefix, more)) : this.read(prefix, limit);
   }
 
   last(prefix: string, limit: number, below?: string): ReadonlyMap<string, StateRecord> {
@@ -176,6 +178,7 @@ export class StateStore extends StateReader {
     // A step writes some ten records. forEach avoids creating an iterator for each.
     records.forEach((record, key) => {
       this.unflushed.set(key, record ?? null);
+      this.heads.note(key, record);
       const kind = kindOf(key);
       if (kind.listed !== undefined) this.relist(key, kind, record);
       else if (kind.isRare) this.rare.add(kind);
@@ -196,6 +199,7 @@ export class StateStore extends StateReader {
     this.mark = this.lastCheckpoint;
     this.unflushed.adopt(this.lastCheckpoint, keys, forms);
     this.lists.clear();
+    this.heads.clear();
     for (const key of keys) if (kindOf(key).isRare) this.rare.add(kindOf(key));
     void this.flush();
   }
@@ -300,6 +304,7 @@ export class StateStore extends StateReader {
     this.records.clear();
     this.pages.clear();
     this.lists.clear();
+    this.heads.clear();
     this.lastCheckpoint = checkpointOf(this.db) ?? NOTHING_SAVED;
     this.mark = this.lastCheckpoint;
     this.durable = this.lastCheckpoint.index;

@@ -1,0 +1,50 @@
+/**
+ * Keeps the beginning of long lists, such as the records that are due for removal. Once tasks expire as fast as they come, most commands ask for it. Reading it
+ * each time would pass over all removals that are not on disk yet.
+ */
+import { compareKeys } from "../../rules/state/keys.ts";
+import type { StateRecord } from "../../rules/state/records.ts";
+
+/** Records that are read beyond those asked for. */
+const AHEAD = 128;
+
+interface Head {
+  /** All records of the list up to the key `last`, in order. */
+  readonly records: Map<string, StateRecord>;
+  readonly last: string;
+}
+
+export class ListHeads {
+  private readonly heads = new Map<string, Head>();
+
+  /** @param read reads that many first records */
+  first(prefix: string, limit: number, read: (limit: number) => Map<string, StateRecord>): ReadonlyMap<string, StateRecord> {
+    let records = this.heads.get(prefix)?.records;
+    if (records === undefined || records.size < limit) {
+      records = read(limit + AHEAD);
+      const last = [...records.keys()].at(-1);
+      if (last === undefined) this.heads.delete(prefix);
+      else this.heads.set(prefix, { records, last });
+    }
+    const first = new Map<string, StateRecord>();
+    for (const [key, record] of records) {
+      if (first.size >= limit) break;
+      first.set(key, record);
+    }
+    return first;
+  }
+
+  /** @param record undefined if it was removed */
+  note(key: string, record: StateRecord | undefined): void {
+    if (this.heads.size === 0) return;
+    for (const [prefix, { records, last }] of this.heads) {
+      if (!key.startsWith(prefix)) continue;
+      if (record === undefined) records.delete(key);
+      else if (compareKeys(key, last) <= 0) this.heads.delete(prefix);
+    }
+  }
+
+  clear(): void {
+    this.heads.clear();
+  }
+}
