@@ -171,10 +171,11 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
     expect(new Set(outputs)).toEqual(new Set(["hop 2"]));
   });
 
-  it("continues a stream of events at another coordinator when its own is killed", async () => {
+  it("continues a stream of events, and a wait for the result, at another coordinator when its own is killed", async () => {
     const fresh = await TriadClient.connect(WAYS[way]!());
     try {
       const task = await fresh.submit({ input: errand({ kind: "relay", hops: 8, waitMs: 250 }) });
+      const result = task.result();
       let killed = false;
       const events = await all(task, async ({ event }) => {
         if (event !== "step" || killed) return;
@@ -185,19 +186,6 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
       });
       expect(killed).toBe(true);
       expectWhole(events, 8);
-      await cluster.steady();
-    } finally {
-      await fresh.close();
-    }
-  });
-
-  it("still returns a result when the coordinator at which it waits is killed", async () => {
-    const fresh = await TriadClient.connect(WAYS[way]!());
-    try {
-      const task = await fresh.submit({ input: errand({ kind: "relay", hops: 8, waitMs: 250 }) });
-      const result = task.result();
-      const first = (await cluster.view()).coordinators.find(({ id }) => id === "c1");
-      strike(first?.pid ?? 0, "SIGKILL");
       expect((await result).output).toBe("hop 8");
       await cluster.steady();
     } finally {

@@ -206,8 +206,8 @@ export function bodiesSuite(shared: () => TestCluster): void {
       await eventually(
         "no chunk is left",
         async () => {
-          // Any command triggers the removal.
-          await submit({ seed: "small", bytes: 10 });
+          // Any command removes a few tasks, and the tests before have left hundreds.
+          await Promise.all(Array.from({ length: 8 }, () => submit({ seed: "small", bytes: 10 })));
           return ["c1", "c2", "c3"].every((id) => filesOf(id).length === 0);
         },
         { withinMs: 60_000, everyMs: 1_000 },
