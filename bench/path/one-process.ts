@@ -25,8 +25,9 @@ export async function measureOneProcess(folder: string, widths: readonly number[
     using load = new Load([url]);
     const { p50Ms, p99Ms, hop200OverHop2 } = await measureHandOff(load, amounts.peerChains, () => undefined);
     const stepsPerSecond: Record<string, number> = {};
+    const windows = { ...amounts, repetitions: 1, warmMs: amounts.peerWindowMs, windowMs: amounts.peerWindowMs };
     for (const width of widths)
-      stepsPerSecond[width] = (await measureThroughput(load, url, [{ name: "triad", pid: child.pid ?? 0 }], width, amounts)).stepsPerSecond;
+      stepsPerSecond[width] = (await measureThroughput(load, url, [{ name: "triad", pid: child.pid ?? 0 }], width, windows)).stepsPerSecond;
     return { name: "Triad, triad dev (one process, one disk)", stepsPerSecond, hopP50Ms: p50Ms, hopP99Ms: p99Ms, hop200OverHop2 };
   } finally {
     child.kill("SIGTERM");

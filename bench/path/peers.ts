@@ -1,5 +1,6 @@
 /**
- * Runs the benchmark's steps on one process of Triad, LangGraph.js and Restate, one after the other. The other products' packages are not part
+ * Runs the benchmark's steps on one process of Triad, LangGraph.js and Restate, one after the other. Triad and Restate are close, and a shared machine changes its speed, so these two
+ * take turns several times. The other products' packages are not part
  * of the workspace. `npm ci` installs them once into a cache folder from their own lockfile, without running install scripts. If that fails,
  * the result contains the reason.
  */
@@ -8,7 +9,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CHAIN_HOPS, FACTS, LONG_HOPS } from "../shared/load.ts";
-import { quantile } from "../shared/statistics.ts";
+import { median, quantile } from "../shared/statistics.ts";
 import { windowRatio } from "./hand-off.ts";
 import { measureOneProcess } from "./one-process.ts";
 import type { Amounts } from "./options.ts";
@@ -35,37 +36,55 @@ interface Program {
 /** Runs a command in its own network namespace, which has only loopback. */
 const OFFLINE: readonly string[] = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$0" "$@"'];
 
-const PROGRAMS: readonly Program[] = [
+const LANGGRAPH: readonly Program[] = [
   { file: "langgraph.mjs", saver: "memory", name: "LangGraph.js, memory saver (one process, nothing on disk)" },
   { file: "langgraph.mjs", saver: "sqlite-normal", name: "LangGraph.js, SQLite saver (one process, WAL, no fsync a step)" },
   {
     ...{ file: "langgraph.mjs", saver: "sqlite-full" },
     name: "LangGraph.js, SQLite saver, synchronous=FULL, durability sync (one process, one disk)",
   },
-  { file: "restate.mjs", name: "Restate, steps journaled by its server (two processes, one disk)", offline: true },
 ];
+const RESTATE: Program = { file: "restate.mjs", name: "Restate, steps journaled by its server (two processes, one disk)", offline: true };
 
 export async function measurePeers(widths: readonly number[], amounts: Amounts, say: (text: string) => void): Promise<Peers> {
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
   try {
-    say("triad dev");
-    const peers: Peer[] = [await measureOneProcess(folder, widths, amounts)];
     say("npm ci");
     await install();
-    for (const program of PROGRAMS) {
-      if (program.offline === true && !canBeOffline()) {
-        say(`skipped: can't create a network namespace: ${program.name}`);
-        continue;
-      }
-      say(program.name);
-      peers.push(await measureOne(program, folder, widths, amounts));
+    const own: Peer[] = [];
+    const restate: Peer[] = [];
+    const hasRestate = canBeOffline();
+    if (!hasRestate) say(`skipped: can't create a network namespace: ${RESTATE.name}`);
+    for (let round = 1; round <= amounts.repetitions; round++) {
+      const fresh = mkdtempSync(join(folder, "round "));
+      say(`triad dev and Restate, round ${round} of ${amounts.repetitions}`);
+      own.push(await measureOneProcess(fresh, widths, amounts));
+      if (hasRestate) restate.push(await measureOne(RESTATE, fresh, widths, amounts));
     }
-    return { kind: "measured", peers };
+    const others: Peer[] = [];
+    for (const program of LANGGRAPH) {
+      say(program.name);
+      others.push(await measureOne(program, folder, widths, amounts));
+    }
+    return { kind: "measured", peers: [...medianOf(own), ...others, ...medianOf(restate)] };
   } catch (error) {
     return { kind: "missing", why: error instanceof Error ? error.message : String(error) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** One peer with the medians of its rounds, or none if there was no round. */
+function medianOf(rounds: readonly Peer[]): readonly Peer[] {
+  const middle = (of: (peer: Peer) => number | undefined): number => median(rounds.map((peer) => of(peer) ?? Number.NaN));
+  return rounds.slice(0, 1).map(({ name, stepsPerSecond }) => ({
+    name,
+    stepsPerSecond: Object.fromEntries(Object.keys(stepsPerSecond).map((width) => [width, middle((peer) => peer.stepsPerSecond[width])])),
+    rounds: rounds.map((peer) => peer.stepsPerSecond),
+    hopP50Ms: middle((peer) => peer.hopP50Ms),
+    hopP99Ms: middle((peer) => peer.hopP99Ms),
+    hop200OverHop2: middle((peer) => peer.hop200OverHop2),
+  }));
 }
 
 const canBeOffline = (): boolean => {
@@ -97,7 +116,8 @@ async function measureOne(
     hops: CHAIN_HOPS,
     longHops: LONG_HOPS,
     longChains: amounts.peerChains,
-    widths,
+    // Each twice. The first window warms up, as for Triad, and the second one counts.
+    widths: widths.flatMap((width) => [width, width]),
     windowMs: amounts.peerWindowMs,
   };
   const [command = "", ...args] = [...(offline ? OFFLINE : []), process.execPath, file, JSON.stringify(order)];
