@@ -37,6 +37,8 @@ export interface CoordinatorOptions {
   /** Origins of other web pages that may send requests; see api/http/origin-check.ts. */
   readonly trustedOrigins?: readonly string[];
   readonly logLevel?: string;
+  /** The main thread may wait for quick flushes of the log. Only for a lone coordinator in a process of its own. */
+  readonly mayBlock?: boolean;
   /** The size of one log file. */
   readonly logSegmentBytes?: number;
   /** How much of the log to keep beyond what is needed; see log/snapshot/log-keeper.ts. */

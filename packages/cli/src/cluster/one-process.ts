@@ -39,6 +39,8 @@ export interface OneProcessOptions {
   readonly log: Logger;
   /** Writes the steps' log lines to stderr as readable text instead of JSON. */
   readonly readableLog?: boolean;
+  /** The process runs nothing else, so its main thread may wait for the disk. */
+  readonly mayBlock?: boolean;
   /** Called on a fatal error; the coordinator answers no requests after it. */
   readonly onFatal: (error: Error) => void;
 }
@@ -120,7 +122,7 @@ async function startLeader(
   bus: Promise<LocalNats>,
   running: Running,
 ): Promise<string> {
-  const { files, host, token, signIn, trustedOrigins, retentionMs, keyTtlMs, log, onFatal } = options;
+  const { files, host, token, signIn, trustedOrigins, retentionMs, keyTtlMs, mayBlock = false, log, onFatal } = options;
   const { startCoordinator } = await import("@triad/coordinator/main");
   const { id, raftId, node, http } = selfOf(identity);
   const dataDir = files.storeFolder(id);
@@ -128,7 +130,7 @@ async function startLeader(
   running.coordinator = await startCoordinator(
     {
       ...{ id, raftId, node, dataDir, host, cluster: identity.cluster, peers: identity.coordinators },
-      ...{ nats: "", port: portOf(http), trustedOrigins, signIn, bootstrap: !files.bootstrapped },
+      ...{ nats: "", port: portOf(http), trustedOrigins, signIn, mayBlock, bootstrap: !files.bootstrapped },
       ...(token === undefined ? {} : { token }),
       ...(retentionMs === undefined ? {} : { retentionMs }),
       ...(keyTtlMs === undefined ? {} : { keyTtlMs }),

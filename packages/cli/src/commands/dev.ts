@@ -74,6 +74,7 @@ export async function runDev(team: string | undefined, flags: DevFlags): Promise
     threads: threads ?? 1,
     retentionMs: retention,
     keyTtlMs: keyTtl,
+    mayBlock: true,
     trustedOrigins,
     token,
     signIn: signInOptions(token),

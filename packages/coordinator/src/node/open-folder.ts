@@ -26,7 +26,7 @@ export function openFolder(options: CoordinatorOptions, clock: NodeClock, onFata
   const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort((a, b) => a - b);
   const confState = { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
   const opened = openDataDir({
-    disk: new NodeDisk(),
+    disk: new NodeDisk({ mayBlock: options.mayBlock === true }),
     folder: options.dataDir,
     cluster,
     node,

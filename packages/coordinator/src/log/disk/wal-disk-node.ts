@@ -17,13 +17,28 @@ import type { Disk, DiskFile, OpenMode } from "./wal-disk.ts";
 
 const FLAGS: Readonly<Record<OpenMode, string>> = { read: "r", write: "r+", create: "wx+" };
 
+/** Up to here, handing a flush to another thread and hearing back takes a good part of its time. */
+const QUICK_FLUSH_MS = 2;
+
+export interface NodeDiskOptions {
+  /**
+   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone hand-off. If the disk stalls, so does the thread, which
+   * a coordinator with peers and somebody else's server can't afford.
+   */
+  readonly mayBlock?: boolean;
+  readonly nowMs?: () => number;
+}
+
 class NodeDiskFile implements DiskFile {
   readonly #descriptor: number;
+  readonly #options: Required<NodeDiskOptions>;
   #flushes = 0;
+  #wasQuick = false;
   #closed = false;
 
-  constructor(descriptor: number) {
+  constructor(descriptor: number, options: Required<NodeDiskOptions>) {
     this.#descriptor = descriptor;
+    this.#options = options;
   }
 
   write(position: number, bytes: Uint8Array): void {
@@ -51,12 +66,26 @@ class NodeDiskFile implements DiskFile {
   }
 
   fdatasync(done: (error: Error | null) => void): void {
-    this.#flushes++;
-    fdatasync(this.#descriptor, (error) => {
+    const { mayBlock, nowMs } = this.#options;
+    const beganMs = nowMs();
+    const ended = (error: Error | null, atMs: number = nowMs()): void => {
+      this.#wasQuick = atMs - beganMs < QUICK_FLUSH_MS;
       this.#flushes--;
       if (this.#closed && this.#flushes === 0) closeSync(this.#descriptor);
       done(error);
-    });
+    };
+    this.#flushes++;
+    if (mayBlock && this.#wasQuick) setImmediate(ended, this.#errorOfFlush(), nowMs());
+    else fdatasync(this.#descriptor, (error) => ended(error));
+  }
+
+  #errorOfFlush(): Error | null {
+    try {
+      this.fdatasyncSync();
+      return null;
+    } catch (error) {
+      return error instanceof Error ? error : new Error(String(error));
+    }
   }
 
   fdatasyncSync(): void {
@@ -72,8 +101,14 @@ class NodeDiskFile implements DiskFile {
 }
 
 export class NodeDisk implements Disk {
+  readonly #options: Required<NodeDiskOptions>;
+
+  constructor({ mayBlock = false, nowMs = () => performance.now() }: NodeDiskOptions = {}) {
+    this.#options = { mayBlock, nowMs };
+  }
+
   open(path: string, mode: OpenMode): DiskFile {
-    return new NodeDiskFile(openSync(path, FLAGS[mode], 0o600));
+    return new NodeDiskFile(openSync(path, FLAGS[mode], 0o600), this.#options);
   }
 
   list(folder: string): string[] {
