@@ -162,3 +162,11 @@ test("turn.messages returns messages with alternating roles and adds handed-on t
   ]);
   expect(step.journal.map(({ name }) => name)).toEqual(["turn.messages"]);
 });
+
+test("the context vector of a step approaches what was handed on, and is zero without earlier steps", async () => {
+  const team = teamOf({ step: (turn) => turn.finish({ output: String(Math.hypot(...turn.context)) }) });
+  const lengthOf = async (given: Partial<StepGiven>): Promise<number> =>
+    Number((await runStep(team, "reviewer", { input: "x", ...given })).output);
+  expect(await lengthOf({})).toBe(0);
+  expect(await lengthOf({ handedOn: [{ by: "writer", text: draft }] })).toBeGreaterThan(0.5);
+});

@@ -140,8 +140,7 @@ const stepFinished = z.object({
   /** A reference if the output is too large for the log. All its chunks are on disk on a majority before this command is proposed. */
   output: z.union([inline, bodyRefSchema]),
   facts: factsDeltaSchema,
-  /** int8[CONTEXT_DIM] embedding of what the step settled: value × scale / 127. */
-  /** What the step settled, as a vector. Read only until feature level 1. */
+  /** int8[CONTEXT_DIM] embedding of what the step settled: value × scale / 127. Used until feature level 1. */
   evidence: optional(z.object({ vector: vectorOf(CONTEXT_DIM), scale: z.number().min(0).max(1e6) })),
   quality: optional(share),
   usage: usageSchema,

@@ -9,10 +9,10 @@ import { journalEntrySchema, openEffectSchema } from "./effects.ts";
 import * as limits from "./limits.ts";
 import { membersReplySchema, membersRequestSchema } from "./members.ts";
 import { gateReplySchema, gateRequestSchema, modelLineSchema } from "./model-gate.ts";
-import { bytesMax, factsDeltaSchema, finite, id, list, optional, type Shape, table, text, token, whole } from "./schema-parts.ts";
-import { aggregateSchema, costUsd, nameKey, requirementsSchema } from "./task.ts";
+import { bytesMax, factsDeltaSchema, finite, id, list, optional, type Shape, text, token, whole } from "./schema-parts.ts";
+import { aggregateSchema, costUsd, requirementsSchema } from "./task.ts";
 import { eventSchema } from "./transcript.ts";
-import { CONTEXT_DIM, termsSchema } from "./triple.ts";
+import { CONTEXT_DIM, termsSchema, trustSchema } from "./triple.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 const name = text(limits.NAME_LENGTH_MAX);
@@ -63,7 +63,7 @@ export const dispatchBodySchema = z.object({
   /** With these, the worker computes C from the events if the step reads it, and sends no evidence. From feature level 2. */
   terms: optional(termsSchema),
   /** For trust weights: the mean quality of the agents in the events. */
-  trust: optional(table(nameKey, z.number().min(0).max(1), limits.DISPATCH_EVENTS_MAX)),
+  trust: optional(list(trustSchema, limits.DISPATCH_EVENTS_MAX)),
   deadlineAt: optional(whole),
   /** What is left of the task's budget for models. Absent if there is no budget. */
   budgetLeftUsd: optional(costUsd),

@@ -81,6 +81,9 @@ export const termsSchema: z.ZodType<NegotiationTerms> = z.tuple([term, term, ter
 /** The settings by which an agent negotiates in one step. `trust` is its mean quality, or null if all members have the same weight. */
 export type NegotiationTerms = readonly [alpha: number, lambda: number, beta: number, trust: number | null];
 
+export const trustSchema: z.ZodType<AgentTrust> = z.tuple([token, share]);
+export type AgentTrust = readonly [agent: string, quality: number];
+
 export const manifestSchema = z.object({
   name: token,
   skills: list(token, limits.SKILLS_MAX),

@@ -526,7 +526,7 @@ export const dispatchBody: fc.Arbitrary<DispatchBody> = record<DispatchBody>(
     root: text(),
     context: fc.oneof(fc.constant(new Uint8Array(0)), vector(CONTEXT_DIM * 4)),
     terms: fc.tuple(share, share, share, fc.oneof(share, fc.constant(null))),
-    trust: dictionary(name, share),
+    trust: fc.array(fc.tuple(token, share), { maxLength: 3 }),
     deadlineAt: whole,
     budgetLeftUsd: share,
     ensemble: fc.boolean(),

@@ -1,5 +1,5 @@
 /**
- * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (rules/transition) without
+ * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (protocol/src/negotiation) without
  * a cluster, because a cluster's apply never reads an old state.
  */
 import { type TransitionField, transitionStep, type Vector } from "../../../packages/protocol/src/negotiation/transition-step.ts";

@@ -84,7 +84,7 @@ export async function runStepWith(models: TrialModels, team: TeamDefinition, age
       started: () => undefined,
       ended: (_fence, outcome) => resolve(outcome),
     });
-    runner.run(dispatchOf(agent, given, said, { fence, effects: known, openEffects: journal.openEffects }));
+    runner.run(dispatchOf(team.negotiation, agent, given, said, { fence, effects: known, openEffects: journal.openEffects }));
     return { outcome: promise, stop: () => resolve({ kind: "aborted", serviceMs: 0 }) };
   };
   for (let fence = 1; ; fence++) {

@@ -1,5 +1,16 @@
 /** Builds the dispatch that a leader would send, from the test's options. The transcript has a valid hash chain. */
-import { type Dispatch, FEATURE_LEVEL, type JournalEntry, type Json, limits, type OpenEffect, type TranscriptEvent } from "@triad/protocol";
+import {
+  type Dispatch,
+  FEATURE_LEVEL,
+  type JournalEntry,
+  type Json,
+  limits,
+  type NegotiationManifest,
+  type NegotiationTerms,
+  type OpenEffect,
+  type TranscriptEvent,
+} from "@triad/protocol";
+import { resolveAlpha } from "@triad/protocol/negotiation";
 import { eventIdOf, type Sha256Hex } from "../core/index.ts";
 import type { SaidBefore, StepGiven } from "./step-run.ts";
 
@@ -37,7 +48,14 @@ export function transcriptOf(given: StepGiven, sha256: Sha256Hex): TrialTranscri
   return { events, root: events.at(-1)?.id ?? "", facts };
 }
 
+/** All agents have the same weight, because a test has no statistics for trust. */
+function termsOf(negotiation: NegotiationManifest): NegotiationTerms {
+  const resolved = resolveAlpha(negotiation);
+  return [resolved.ok ? resolved.alpha : resolved.alphaMax, negotiation.lambda, negotiation.beta, null];
+}
+
 export function dispatchOf(
+  negotiation: NegotiationManifest,
   agent: string,
   given: StepGiven,
   said: TrialTranscript,
@@ -62,6 +80,7 @@ export function dispatchOf(
     eventsTotal: said.events.length,
     root: said.root,
     context: new Uint8Array(0),
+    terms: termsOf(negotiation),
     ensemble: false,
     // A call that ended an attempt is made again in the next attempt, but not in another start of the same one.
     effects: start.effects.map(({ again, ...entry }) => (again === true && entry.attempt < attempt ? { ...entry, again } : entry)),

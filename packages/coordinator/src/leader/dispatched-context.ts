@@ -21,10 +21,12 @@ export function contextFor(state: StateReader, receiver: Receiver): Pick<Dispatc
   const team = state.team();
   if (team === undefined || storesContexts(state.level())) return { context: storedContext(state, conversation, agent) };
   const terms = termsOf(team, state.agent(agent));
-  const steps = team.negotiation.weights === "trust" ? transcript().filter(({ type }) => type === "step") : undefined;
-  const trust = steps && Object.fromEntries(steps.map(({ by }) => [by, trustOf(state.agent(by))]));
-  if (!negotiates) return { context: floatsToBytes(contextAfter(transcript(), agent, terms, trust)) };
-  return trust === undefined ? { context: NO_BYTES, terms } : { context: NO_BYTES, terms, trust };
+  const isUniform = team.negotiation.weights === "uniform";
+  if (negotiates && isUniform) return { context: NO_BYTES, terms };
+  const events = transcript();
+  const agents = isUniform ? [] : new Set(events.flatMap(({ type, by }) => (type === "step" ? [by] : [])));
+  const trust = [...agents].map((name) => [name, trustOf(state.agent(name))] as const);
+  return negotiates ? { context: NO_BYTES, terms, trust } : { context: floatsToBytes(contextAfter(events, agent, terms, trust)) };
 }
 
 function storedContext(state: StateReader, conversation: string, agent: string): Uint8Array {

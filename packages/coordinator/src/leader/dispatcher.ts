@@ -55,6 +55,9 @@ const BODY_BYTES_MAX: number = limits.FRAME_BYTES_MAX - 2 * ITEM_BYTES;
 /** Entries for ended fences are removed once `sent` is larger than this. */
 const SENT_MIN = 4_096;
 
+/** After this time, the rest is sent in the next iteration. Hundreds of large dispatches at once would delay the heartbeats of Raft. */
+const SLICE_MS = 20;
+
 const WORKERS_KEPT = 65_536;
 
 export class Dispatcher {
@@ -153,11 +156,13 @@ export class Dispatcher {
     const due = [...this.due];
     this.due.clear();
     if (!this.ports.messenger.connected) return;
-    for (const [worker, fences] of due) this.flushWorker(worker, fences);
+    const endMs = this.ports.clock.monotonicMs() + SLICE_MS;
+    for (const [worker, fences] of due) this.flushWorker(worker, fences, endMs);
   }
 
-  private flushWorker(worker: string, fences: ReadonlySet<number>): void {
+  private flushWorker(worker: string, fences: ReadonlySet<number>, endMs: number): void {
     const held = this.ports.index.heldBy(worker);
+    let isLate = false;
     let items: DispatchItem[] = [];
     let bytes = 0;
     const ship = (): void => {
@@ -168,6 +173,10 @@ export class Dispatcher {
     for (const fence of fences) {
       const entry = held.get(fence);
       if (entry === undefined) continue;
+      if (isLate) {
+        this.enqueue(worker, fence);
+        continue;
+      }
       const no = (this.numbers.get(worker) ?? 0) + 1;
       const dispatch = this.build(worker, entry, fence, no);
       if (dispatch === undefined) continue;
@@ -176,7 +185,9 @@ export class Dispatcher {
         continue;
       }
       this.numbers.set(worker, no);
-      this.sent.set(fence, { no, atMs: this.ports.clock.monotonicMs() });
+      const atMs = this.ports.clock.monotonicMs();
+      isLate = atMs >= endMs;
+      this.sent.set(fence, { no, atMs });
       const size = ITEM_BYTES + dispatch.body.length;
       if (bytes + size > limits.DISPATCH_BYTES_MAX || items.length >= limits.ASSIGNMENTS_MAX) ship();
       items.push(dispatch);

@@ -233,7 +233,7 @@ export class Replica {
     return () => this.listeners.delete(listener);
   }
 
-  /** See {@link Backlog.isStoring}. */
+  /** See {@link StoringChoice.isStoring}. */
   get isStoring(): boolean {
     return this.choice.isStoring;
   }

@@ -1,6 +1,6 @@
 /** Creates the parts that answer people and programs: cluster knowledge, feature levels, the observer, and the API over NATS. */
 import { randomBytes } from "node:crypto";
-import { type CoordinatorStatus, messageOf, type StoredBody, subjectsOf } from "@triad/protocol";
+import { type CoordinatorStatus, FEATURE_LEVEL, messageOf, type StoredBody, subjectsOf } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import { AccessApi } from "../api/access/access-api.ts";
 import { Guard, type GuardOptions } from "../api/access/guard.ts";
@@ -38,10 +38,11 @@ export function createKnowledge(
   });
 }
 
-export function createLevelKeeper({ options, clock }: Parts, replica: Replica, knowledge: ClusterKnowledge): LevelKeeper {
+export function createLevelKeeper({ options, clock, store }: Parts, replica: Replica, knowledge: ClusterKnowledge): LevelKeeper {
+  const isExperiment = (): boolean => store.config().experiment === true || (options.experiment === true && store.team() === undefined);
   return new LevelKeeper({
     ...{ clock, holds: options.holdLevel === true, level: () => replica.level, raise: (level) => replica.raiseLevel(level) },
-    ...(options.experiment === true ? { supports: EXPERIMENT_LEVEL } : {}),
+    supports: () => (isExperiment() ? Math.max(EXPERIMENT_LEVEL, replica.level) : FEATURE_LEVEL),
     coordinators: () => knowledge.levels(),
   });
 }

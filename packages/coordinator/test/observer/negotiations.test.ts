@@ -145,6 +145,14 @@ describe("the agreement of a step", () => {
     expect(await agreementsOf(state)).toEqual(before);
   });
 
+  it("counts the last answer of an ensemble whose answers are joined", async () => {
+    const state = played(inTurn(2));
+    const [first, second] = [state.step("t", 1)!, state.step("t", 2)!];
+    const member = { member: 0, agent: first.agent, worker: "w1", fence: 1, weight: 1, outcome: "answered", output: first.output } as const;
+    const [, judged] = await new Negotiations(state).agreed("t", [{ ...first, output: "", members: [member] }, second]);
+    expect(judged?.agreement).toBe((await agreementsOf(state))[1]);
+  });
+
   it("stays as it was stored at feature level 1, and the negotiation begins anew after such steps", async () => {
     const state = started("agent-0", teamOf(), 1);
     commit(state, TEXTS[0]!, "agent-1");

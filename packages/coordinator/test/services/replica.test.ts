@@ -281,6 +281,23 @@ describe("the leader's messages to workers", () => {
     expect([newer?.context.length, newer?.terms]).toEqual([0, [one.state.team()?.alpha, 1, 0.2, null]]);
   });
 
+  it("leave in slices if building them takes long", async () => {
+    const one = await led();
+    await propose(one, ...["a", "b", "c", "d"].map((task) => openTask(task)));
+    const before = dispatches(one, "w1");
+    const messages = one.sent.length;
+    const read = one.state.input.bind(one.state);
+    one.state.input = (task) => {
+      one.clock.now += 30;
+      return read(task);
+    };
+    one.replica.heartbeat(heartbeat(one, "w1", { echoNo: before.length }));
+    one.clock.turn();
+    expect(before.length).toBeGreaterThan(1);
+    expect(one.sent.length - messages).toBe(before.length);
+    expect(dispatches(one, "w1").map(({ fence }) => fence)).toEqual([...before, ...before].map(({ fence }) => fence));
+  });
+
   it("contain only new events for an agent that had a step, and all events if repeated or from a new leader", async () => {
     const one = await led();
     await propose(one, openTask("t"));

@@ -128,8 +128,10 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
       </section>
       <section aria-labelledby="context">
         <h2 id="context">Context vector</h2>
-        {context.steps === 0 ? (
-          <p class="quiet">None yet: no step of this agent was committed.</p>
+        {context.steps === 0 || context.dim === 0 ? (
+          <p class="quiet">
+            {context.steps === 0 ? "None yet: no step of this agent was committed." : "None: no step of this agent is kept."}
+          </p>
         ) : (
           <p>
             {whole(context.dim)} numbers that average the latest results of {plural(context.steps, "step")}; the vector's length is{" "}

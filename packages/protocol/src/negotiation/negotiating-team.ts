@@ -5,7 +5,7 @@
 import type { FactsDelta } from "../json.ts";
 import { TEAM_MEMBERS_MAX } from "../limits.ts";
 import type { TranscriptEvent } from "../transcript.ts";
-import { CONTEXT_DIM, type NegotiationTerms } from "../triple.ts";
+import { type AgentTrust, CONTEXT_DIM, type NegotiationTerms } from "../triple.ts";
 import { evidenceOf, foldEvidence } from "./evidence.ts";
 import { agreementOf, type Move, negotiate, type TeamMember } from "./negotiation.ts";
 
@@ -66,11 +66,11 @@ export function contextAfter(
   events: readonly TranscriptEvent[],
   agent: string,
   terms: NegotiationTerms,
-  trust?: Readonly<Record<string, number>>,
+  trust: readonly AgentTrust[] = [],
 ): Float32Array {
   const [alpha, lambda, beta] = terms;
-  const termsOf = (name: string): NegotiationTerms =>
-    trust !== undefined && Object.hasOwn(trust, name) ? [alpha, lambda, beta, trust[name] ?? 1] : terms;
+  const qualities = new Map(trust);
+  const termsOf = (name: string): NegotiationTerms => [alpha, lambda, beta, qualities.get(name) ?? terms[3]];
   const team = new NegotiatingTeam();
   for (const { type, by, text, facts } of events) if (type === "step") team.step(by, text, facts, termsOf(by));
   team.receive(agent, terms);

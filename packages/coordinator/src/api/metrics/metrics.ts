@@ -77,14 +77,14 @@ export class Metrics {
   );
   readonly agentStateBytes: Gauge = this.#gauge(
     "triad_agent_state_bytes",
-    `Bytes of the agents' state (context vectors, matrices). ${FROM_LOG}`,
+    `Bytes of the agents' state (prompts, vectors for routing, matrices). ${FROM_LOG}`,
   );
 
   readonly negotiationAlpha: Gauge = this.#gauge("triad_negotiation_alpha", "Step size of the negotiation.");
   readonly negotiationLipschitzBound: Gauge = this.#gauge("triad_negotiation_lipschitz_bound", "Proven bound of the Lipschitz constant.");
   readonly negotiationSecantMax: Gauge = this.#gauge(
     "triad_negotiation_lipschitz_secant_max",
-    "Largest secant of the field over this team's committed moves. The Lipschitz constant is at least this large. If it exceeds the proven bound, that bound is wrong.",
+    "Largest secant of the field over this team's moves, of which each scrape measures the last. The Lipschitz constant is at least this large. If it exceeds the proven bound, that bound is wrong.",
   );
   readonly negotiationDisagreement: Gauge = this.#gauge("triad_negotiation_disagreement", "1 - agreement after the last committed step.");
 

@@ -18,7 +18,7 @@ export interface Negotiated {
   readonly agreements: number[];
   /** Of the last step. Fences are unique, so this tells whether the steps were undone since, or the task's id was used again. */
   fence: number | undefined;
-  /** The largest of all steps. See protocol/src/negotiation/secant.ts. */
+  /** Of the last step. See protocol/src/negotiation/secant.ts. */
   secantSquare: number;
   /** Why the last step's transition was refused. */
   rejected: string | null;
@@ -32,6 +32,8 @@ const STEP_COST = 32 * 1024;
 export class Negotiations {
   private readonly state: Pick<StateReader, "step">;
   private readonly kept = new BoundedMap<Negotiated>(KEPT_BYTES);
+  /** By the fences of their steps. */
+  private readonly profiles = new BoundedMap<Float32Array>(KEPT_BYTES);
 
   constructor(state: Pick<StateReader, "step">) {
     this.state = state;
@@ -75,26 +77,40 @@ export class Negotiations {
     const pace = new Pace();
     for (const { manifest, profile, latest } of agents) {
       const steps = (latest ?? []).flatMap(([task, n]) => this.state.step(task, n) ?? []).filter(({ agent }) => agent === manifest.name);
-      profiles.push(latest === undefined ? floatsFromBytes(profile) : meanEvidence(steps));
+      profiles.push(latest === undefined ? floatsFromBytes(profile) : this.profileOf(steps));
       if (pace.took(steps.length * STEP_COST)) await pace.rest();
     }
     return profiles;
   }
+
+  private profileOf(steps: readonly StepRecord[]): Float32Array {
+    const fences = steps.map(({ fences }) => fences[0]).join();
+    const profile = this.profiles.get(fences) ?? meanEvidence(steps);
+    this.profiles.set(fences, profile, ENTRY_BYTES + profile.byteLength);
+    return profile;
+  }
 }
 
 /** A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation begins after it. */
-function replay(negotiated: Negotiated, { agent, output, facts, terms, fences, agreement }: StepRecord): void {
-  const move = terms === undefined ? undefined : negotiated.team.step(agent, eventText(output).text, facts, terms);
+function replay(negotiated: Negotiated, step: StepRecord): void {
+  const { agent, facts, terms, fences, agreement } = step;
+  const move = terms === undefined ? undefined : negotiated.team.step(agent, textOf(step), facts, terms);
   negotiated.agreements.push(agreement ?? negotiated.team.agreement);
   negotiated.fence = fences[0];
-  negotiated.secantSquare = Math.max(negotiated.secantSquare, move?.secantSquare ?? 0);
+  negotiated.secantSquare = move?.secantSquare ?? 0;
   negotiated.rejected = move?.rejected ?? null;
 }
 
+/** The text of the step's event. A step whose answers are joined has its output only in its members. */
+function textOf({ agent, output, members }: StepRecord): string {
+  return eventText(output === "" ? (members?.find((member) => member.agent === agent)?.output ?? "") : output).text;
+}
+
+/** Empty without steps. */
 function meanEvidence(steps: readonly StepRecord[]): Float32Array {
-  const mean = new Float32Array(CONTEXT_DIM);
-  for (const { output, facts } of steps) {
-    const evidence = evidenceOf(eventText(output).text, facts);
+  const mean = new Float32Array(steps.length === 0 ? 0 : CONTEXT_DIM);
+  for (const step of steps) {
+    const evidence = evidenceOf(textOf(step), step.facts);
     for (let k = 0; k < CONTEXT_DIM; k++) mean[k]! += evidence[k]! / steps.length;
   }
   return mean;

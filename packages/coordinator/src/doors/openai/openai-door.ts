@@ -41,8 +41,9 @@ class OpenAiDoor {
   }
 
   async models(): Promise<object> {
-    const { agents } = await (await this.ports.reads.current()).agents({ limit: MODELS_MAX });
-    const ids = ["triad", ...agents.filter(({ id }) => id !== ROUTING_AGENT).map(({ id }) => `triad/${id}`)];
+    await this.ports.reads.current();
+    const agents = (this.ports.state.team()?.agents ?? []).slice(0, MODELS_MAX);
+    const ids = ["triad", ...agents.filter((name) => name !== ROUTING_AGENT).map((name) => `triad/${name}`)];
     return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
   }
 

@@ -22,7 +22,7 @@ export interface LevelKeeperPorts {
   readonly clock: Clock;
   readonly holds: boolean;
   /** Default: FEATURE_LEVEL. */
-  readonly supports?: number;
+  readonly supports?: () => number;
   readonly level: () => number;
   /** If this coordinator leads, proposes this level. */
   readonly raise: (level: number) => boolean;
@@ -50,7 +50,7 @@ export class LevelKeeper {
 
   /** What this coordinator reports about its own feature levels. */
   get own(): LevelStatus {
-    return { supports: this.ports.supports ?? FEATURE_LEVEL, holds: this.ports.holds, asks: this.asks };
+    return { supports: this.ports.supports?.() ?? FEATURE_LEVEL, holds: this.ports.holds, asks: this.asks };
   }
 
   /** Call this several times a second. */
