@@ -16,7 +16,19 @@ const EXPERIMENTS = ["research/experiments/test/**/*.test.ts", "research/solver/
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
 /** The longest of these files, the longest first. */
-const LONGEST = ["large", "dashboard", "upgrade", "members", "orders", "cluster", "effects", "client-transports", "bad-input", "path", "stored-data"];
+const LONGEST = [
+  "large",
+  "dashboard",
+  "upgrade",
+  "members",
+  "orders",
+  "cluster",
+  "effects",
+  "client-transports",
+  "bad-input",
+  "path",
+  "stored-data",
+];
 
 /** Starts the longest files first. Otherwise one of them might run alone at the end. */
 class LongestFirst extends BaseSequencer {

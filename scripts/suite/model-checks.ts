@@ -39,7 +39,7 @@ export async function checkModel(outside: OutsideProject, project: string, check
   await using model = await ModelServer.start(SAID);
   writeFileSync(join(project, "talk.ts"), talkTeam(`openai-compatible:${model.url}#stand-in`));
   const triad = (...args: readonly string[]): Promise<Ran> => outside.run(join(project, "node_modules", ".bin", "triad"), args, project);
-  const use = async (): Promise<void> => {
+  await checkCluster(outside, project, "./talk.ts", checks, async () => {
     await checks.check("an agent whose model is one line: triad submit --stream", async () => {
       const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--stream");
       assert(ran.code === 0 && ran.out.includes(SAID.join("")), "triad submit --stream", ran);
@@ -53,8 +53,7 @@ export async function checkModel(outside: OutsideProject, project: string, check
       const wanted = { tokensIn: 11, tokensOut: words, costUsd: 11 + words };
       assert(JSON.stringify(steps[0]?.usage) === JSON.stringify(wanted), JSON.stringify(steps[0]?.usage), ran);
     });
-  };
-  await checkCluster(outside, project, "./talk.ts", checks, use, ["--coordinators", "1"]);
+  });
 }
 
 /** The commands under "A model" in the project's README, unchanged. */
