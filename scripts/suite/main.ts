@@ -31,6 +31,8 @@ function chosenParts(args: readonly string[]): readonly Part[] | string {
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {
   const results: PartResult[] = [];
   const prepared = parts.map((part) => part.prepare?.(root));
+  // A failure is thrown where its part waits for it, after the parts before it have said what is wrong.
+  void Promise.allSettled(prepared);
   const beside = new Map<Part, () => Promise<PartResult>>();
   for (const [i, part] of parts.entries()) {
     for (const later of parts) if (later.beside === part.name) beside.set(later, startBeside(later));
