@@ -112,6 +112,12 @@ const lintCases: readonly LintCase[] = [
     'import { client } from "@triad/client";\nexport const other = client;',
   ),
   inPure("apply uses no logarithm", "state/logarithm", "plugin", "export const weight = (share: number): number => Math.log(share);"),
+  {
+    wall: "the negotiation uses no square root",
+    file: "packages/protocol/src/negotiation/root.ts",
+    source: "export const root = (of: number): number => Math.sqrt(of);",
+    refusedBy: "plugin",
+  },
   inPure("apply uses no power", "transcript/power", "plugin", "export const square = (of: number): number => of ** 2;"),
   {
     wall: "a service imports no adapter",

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ClusterFiles } from "../../packages/cli/src/cluster/cluster-files.ts";
 import { type OneProcess, startOneProcess } from "../../packages/cli/src/cluster/one-process.ts";
 import { PEOPLE, signInSuite } from "./dashboard/sign-in.ts";
+import { withoutRandomIds } from "./support/random-ids.ts";
 import { type SignInProvider, startProvider } from "./support/sign-in-provider.ts";
 
 const SPACES = ["acme", "beta", "gamma"] as const;
@@ -181,7 +182,7 @@ describe("every route", () => {
         const text = await textOf(await send(`${kind}@acme`, route.method, path, body));
         // An error may repeat the path, but nothing else.
         const seen = text.replaceAll(path, "").replaceAll(decodeURIComponent(path), "");
-        expect(seen, `${kind}: ${route.method} ${path}`).not.toMatch(/secret-of-beta|@beta|\bgamma\b/);
+        expect(withoutRandomIds(seen), `${kind}: ${route.method} ${path}`).not.toMatch(/secret-of-beta|@beta|gamma/);
       }
     }
     expect(await stateOf("beta")).toBe(before);
@@ -217,7 +218,7 @@ describe("a space", () => {
     await reading;
     expect(seen).toContain("May secret-of-acme?");
     expect(seen).toContain("live-acme");
-    expect(seen).not.toMatch(/\b(?:beta|gamma)\b|event: overview/);
+    expect(withoutRandomIds(seen)).not.toMatch(/beta|gamma|event: overview/);
     expect(/"samples":(.*?)}/.exec(seen)?.[1]).toBe("[]");
   });
 

@@ -175,18 +175,18 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
     const fresh = await TriadClient.connect(WAYS[way]!());
     try {
       const task = await fresh.submit({ input: errand({ kind: "relay", hops: 8, waitMs: 250 }) });
-      const result = task.result();
       let killed = false;
-      const events = await all(task, async ({ event }) => {
+      const following = all(task, async ({ event }) => {
         if (event !== "step" || killed) return;
         killed = true;
         // The client stays with the first coordinator that answers, which is the first address.
         const first = (await cluster.view()).coordinators.find(({ id }) => id === "c1");
         expect(strike(first?.pid ?? 0, "SIGKILL")).toBe(true);
       });
+      const [events, result] = await Promise.all([following, task.result()]);
       expect(killed).toBe(true);
       expectWhole(events, 8);
-      expect((await result).output).toBe("hop 8");
+      expect(result.output).toBe("hop 8");
       await cluster.steady();
     } finally {
       await fresh.close();

@@ -3,6 +3,7 @@ import type { TriadClient } from "@triad/client";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openPage, startBrowser, violations } from "../support/page-browser.ts";
+import { withoutRandomIds } from "../support/random-ids.ts";
 
 export const PEOPLE = {
   olga: { roles: ["operate"], org: "*", email: "olga@example.com" },
@@ -89,7 +90,7 @@ export function signInSuite(shared: () => SignInTests): void {
       expect(await page.getByRole("link", { name: "Continue conversation" }).count()).toBe(0);
       await page.getByRole("link", { name: "Tasks", exact: true }).click();
       await page.getByText(/tasks?, all shown/).waitFor();
-      expect(await page.getByRole("main").textContent()).not.toMatch(/beta|gamma/);
+      expect(withoutRandomIds(await page.getByRole("main").evaluate((main) => main.textContent))).not.toMatch(/beta|gamma/);
       await page.goto(`${shared().url}/#/agents`);
       await page.getByText("You may not see this page.").waitFor();
       expect(one.mistakes).toEqual([]);

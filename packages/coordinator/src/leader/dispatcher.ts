@@ -58,6 +58,7 @@ const SENT_MIN = 4_096;
 /** After this time, the rest is sent in the next iteration. Hundreds of large dispatches at once would delay the heartbeats of Raft. */
 const SLICE_MS = 20;
 
+/** Followers never learn that a worker is gone for good, so they remember only this many. */
 const WORKERS_KEPT = 65_536;
 
 export class Dispatcher {

@@ -194,3 +194,25 @@ it("an agent's profile is the mean evidence of its latest steps", async () => {
   for (const [k, x] of varied!.entries()) expect(x).toBeCloseTo((one[k]! + other[k]!) / 2, 6);
   expect(idle).toHaveLength(0);
 });
+
+it("a profile that was read before follows new steps, and is empty when no step is kept", async () => {
+  const state = played([["agent-0", TEXTS[0]!]]);
+  const negotiations = new Negotiations(state);
+  const profile = async (): Promise<Float32Array> => (await negotiations.profilesOf([state.agent("agent-0")!]))[0]!;
+  expect(Math.hypot(...(await profile()))).toBeCloseTo(1, 5);
+  commit(state, TEXTS[1]!, "agent-1");
+  expect(Math.hypot(...(await profile()))).toBeLessThan(0.9);
+  state.records.delete(keys.stepPage("t", 0));
+  expect(await profile()).toHaveLength(0);
+});
+
+it("a stored task shows the same agreement in every later version", async () => {
+  expect((await agreementsOf(played(inTurn(4)))).map((agreement) => agreement.toFixed(9))).toMatchInlineSnapshot(`
+    [
+      "1.000000000",
+      "0.980247287",
+      "0.968258918",
+      "0.995388886",
+    ]
+  `);
+});

@@ -31,8 +31,7 @@ it("gives the first records of the list after any writes", () => {
       const { read, write, first } = listOf(length);
       for (const [n, openedAt, limit] of changes) {
         write(keyOf(n), openedAt === undefined ? undefined : { openedAt });
-        expect([...first(limit)].join()).toBe([...read(limit)].join());
-        expect(first(limit).get(keyOf(n))).toEqual(read(limit).get(keyOf(n)));
+        expect(JSON.stringify([...first(limit)])).toBe(JSON.stringify([...read(limit)]));
       }
     }),
     { seed: 33, numRuns: 50 },

@@ -134,7 +134,7 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
           </p>
         ) : (
           <p>
-            {whole(context.dim)} numbers that average the latest results of {plural(context.steps, "step")}; the vector's length is{" "}
+            {whole(context.dim)} numbers that average its latest results, after {plural(context.steps, "step")}. The vector's length is{" "}
             {number(context.norm)} of at most 1.{" "}
             {context.norm > 0.5 ? "The agent's results are similar." : "The agent's results are varied."}
           </p>

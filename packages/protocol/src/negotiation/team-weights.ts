@@ -47,19 +47,6 @@ function degrees(weights: TeamWeights): readonly number[] {
   });
 }
 
-/** L̄ = λ · max over edges (d_i + d_j) + β. This is at least the Lipschitz constant of the field. Without edges: β. */
-export function lipschitzBound(weights: TeamWeights, lambda: number, beta: number): number {
-  const degree = degrees(weights);
-  let largest = 0;
-  for (let i = 0; i < weights.length; i++) {
-    for (let j = 0; j < weights.length; j++) {
-      const sum = (degree[i] ?? 0) + (degree[j] ?? 0);
-      if ((weights[i]?.[j] ?? 0) > 0 && sum > largest) largest = sum;
-    }
-  }
-  return lambda * largest + beta;
-}
-
 /**
  * Computes a team's step size from its declaration. `auto` gives 0.45 / L̄. A declared size above 1 / (2 L̄) is refused, lowered to just below that
  * with `clamp`, or accepted with `unsafe`, which only an experiment's cluster allows (state/registry.ts). Negative λ, β or step sizes are refused.

@@ -98,3 +98,16 @@ export function topEigenpair(matrix: readonly (readonly number[])[]): { value: n
   for (let i = 1; i < n; i++) if (a[i]![i]! > a[top]![top]!) top = i;
   return { value: a[top]![top]!, vector: v.map((row) => row[top]!) };
 }
+
+/** L̄ = λ · max over edges (d_i + d_j) + β. This is at least the Lipschitz constant of the field. Without edges: β. */
+export function lipschitzBound(weights: TeamWeights, lambda: number, beta: number): number {
+  const degree = weights.map((row) => row.reduce((sum, weight) => sum + weight, 0));
+  let largest = 0;
+  for (let i = 0; i < weights.length; i++) {
+    for (let j = 0; j < weights.length; j++) {
+      const sum = (degree[i] ?? 0) + (degree[j] ?? 0);
+      if ((weights[i]?.[j] ?? 0) > 0 && sum > largest) largest = sum;
+    }
+  }
+  return lambda * largest + beta;
+}

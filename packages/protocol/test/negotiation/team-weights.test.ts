@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { NegotiationManifest } from "../../src/index.ts";
-import { lipschitzBound, resolveAlpha, trustWeights, uniformWeights } from "../../src/negotiation/team-weights.ts";
-import { fieldMatrix, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
+import { resolveAlpha, trustWeights, uniformWeights } from "../../src/negotiation/team-weights.ts";
+import { fieldMatrix, lipschitzBound, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
 
 const unit = fc.double({ min: 0, max: 1, noNaN: true });
 const positive = fc.double({ min: 0.01, max: 5, noNaN: true });

@@ -3,12 +3,13 @@
  * step that only appears to converge fails here (T1 growth, T2 thresholds).
  */
 import { expect, test } from "vitest";
-import { lipschitzBound, type TeamWeights, uniformWeights } from "../../src/negotiation/team-weights.ts";
+import { type TeamWeights, uniformWeights } from "../../src/negotiation/team-weights.ts";
 import { fieldOf, soloRounds, type TransitionField, transitionStep, type Vector } from "../../src/negotiation/transition-step.ts";
 import {
   ballVector,
   energy,
   fieldMatrix,
+  lipschitzBound,
   randomState,
   randomSymmetricWeights,
   type State,

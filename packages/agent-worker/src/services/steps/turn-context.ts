@@ -1,7 +1,10 @@
 import { CONTEXT_DIM, type Dispatch, floatsFromBytes } from "@triad/protocol";
 import { contextAfter } from "@triad/protocol/negotiation";
 
-/** C of the step's agent, as a vector that the step may change. @param sent C as the leader sent it, if it did not leave it to the worker */
+/**
+ * C of the step's agent, as a vector that the step may change.
+ * @param sent C as the leader sent it. It counts only if the dispatch has no terms.
+ */
 export function contextOf({ terms, trust, events, agent }: Dispatch, sent: Uint8Array): Float32Array {
   if (terms !== undefined) return contextAfter(events, agent, terms, trust);
   // A copy: the bytes are a view into the frame of many steps.

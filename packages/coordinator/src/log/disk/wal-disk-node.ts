@@ -22,8 +22,8 @@ const QUICK_FLUSH_MS = 2;
 
 export interface NodeDiskOptions {
   /**
-   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone hand-off. If the disk stalls, so does the thread, which
-   * a coordinator with peers and somebody else's server can't afford.
+   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone hand-off. But if the disk stalls, the thread
+   * stalls too. So this is not for a coordinator with peers, or for one inside another program.
    */
   readonly mayBlock?: boolean;
   readonly nowMs?: () => number;

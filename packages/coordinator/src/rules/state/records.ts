@@ -200,7 +200,7 @@ export interface TaskRecord extends Labels {
   readonly endedAt: number | null;
   readonly output: Body | null;
   readonly error: TaskError | null;
-  /** That of its last step, if that is stored. */
+  /** The stored agreement of its last step. Null if there is no step, or if the agreement is computed when it is read. */
   readonly agreement: number | null;
   readonly missing: readonly number[] | null;
   /** The last feedback requests, so that a repeated one counts only once. */
