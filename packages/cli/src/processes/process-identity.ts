@@ -35,9 +35,10 @@ export function startOf(pid: number): string | undefined {
   if (stat === undefined) return undefined;
   // The command's name stands in brackets and may contain spaces and brackets itself, so the fields start after the last bracket.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const state = fields[0];
+  // A killed process shows as a zombie as soon as its main thread has ended. Its ports and locks stay until the last thread has.
+  const hasEnded = fields[0] === "X" || (fields[0] === "Z" && Number(fields[17]) <= 1);
   const startTicks = fields[19]; // field 22 of proc(5); the list starts at field 3
-  return state === "Z" || state === "X" || startTicks === undefined ? undefined : `${bootId}:${startTicks}`;
+  return hasEnded || startTicks === undefined ? undefined : `${bootId}:${startTicks}`;
 }
 
 export function identityOf(pid: number): ProcessIdentity | undefined {
