@@ -95,8 +95,9 @@ export class ManagedMembers {
       const member = view?.coordinators.find((one) => one.id === id);
       if (view !== undefined && member?.role === "voter") {
         const hasLeft = replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
-        if (hasLeft && (replaces === undefined || this.child(replaces) === undefined)) return view;
-        say(hasLeft ? `${replaces} has left the cluster and is stopping` : `${id} votes now; ${replaces} is leaving`);
+        if (hasLeft && this.isListed(id) && (replaces === undefined || this.child(replaces) === undefined)) return view;
+        if (replaces === undefined) say(`${id} votes now`);
+        else say(hasLeft ? `${replaces} has left the cluster and is stopping` : `${id} votes now; ${replaces} is leaving`);
       } else {
         this.assertHopeful(id, member === undefined && performance.now() - startedAt > START_MS_MAX);
         say(member?.catchUp === undefined ? `${id} is starting` : describe(id, member.catchUp));
@@ -134,6 +135,11 @@ export class ManagedMembers {
       // Either it never became a member, or there is no leader. In the second case it stays listed as joining.
       if (!(error instanceof TriadError)) throw new Error(messageOf(error));
     }
+  }
+
+  /** The supervisor writes the members to cluster.json a moment later. Without a new voter, the next `up` may find no majority. */
+  private isListed(id: string): boolean {
+    return this.files.readIdentity()?.coordinators.some((one) => one.id === id) === true;
   }
 
   private child(id: string): ChildState | undefined {
