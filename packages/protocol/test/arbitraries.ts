@@ -14,11 +14,12 @@ import type { RequestSender } from "../src/requests.ts";
 import type { NextMove, Pick, Requirements, RoutingDecision, Strategy, TaskError } from "../src/task.ts";
 import type { TranscriptEvent } from "../src/transcript.ts";
 import { CONTEXT_DIM, MEANING_DIM, ROUTING_DIM, type TeamManifest } from "../src/triple.ts";
+import { anyCharacter } from "./any-character.ts";
 
 const labelNames = Object.keys(LABELS) as string[] as unknown[] as (keyof Labels)[];
 const FORBIDDEN = new Set(["__proto__", "constructor", "prototype"]);
 
-export const text = (maxLength = 40): fc.Arbitrary<string> => fc.string({ unit: "binary", maxLength });
+export const text = (maxLength = 40): fc.Arbitrary<string> => fc.string({ unit: anyCharacter, maxLength });
 export const token: fc.Arbitrary<string> = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9_-]{0,20}$/);
 const id: fc.Arbitrary<string> = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._:~-]{0,30}(?:@[A-Za-z0-9][A-Za-z0-9_-]{0,9})?$/);
 const name = token.filter((value) => !FORBIDDEN.has(value));
@@ -48,7 +49,7 @@ export const json: fc.Arbitrary<Json> = fc.letrec<{ value: Json }>((tie) => ({
   ) as fc.Arbitrary<Json>,
 })).value;
 
-const factName = fc.string({ unit: "binary", minLength: 1, maxLength: 20 }).filter((key) => !FORBIDDEN.has(key));
+const factName = fc.string({ unit: anyCharacter, minLength: 1, maxLength: 20 }).filter((key) => !FORBIDDEN.has(key));
 const facts: fc.Arbitrary<FactsDelta> = dictionary(factName, json);
 const labels = eachLabel(() => text(64));
 const requires: fc.Arbitrary<Requirements> = dictionary(name, fc.double({ min: 0, max: 1e6, noNaN: true }));

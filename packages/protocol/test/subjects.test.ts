@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TriadError } from "../src/errors.ts";
 import { DISCOVER_SUBJECT, type ParsedSubject, parseSubject, type RaftLane, subjectsOf } from "../src/subjects.ts";
+import { anyCharacter } from "./any-character.ts";
 import { token } from "./arbitraries.ts";
 
 const lanes = fc.constantFrom<RaftLane>("control", "replicate", "snapshot");
@@ -59,7 +60,7 @@ describe("subjects", () => {
   it("can't be built from an empty name, or from one with dots, wildcards or other invalid characters", () => {
     const hostile = fc.oneof(
       fc.constantFrom("", ".", "*", ">", "a.b", "a b", "a\n", "-a", "_a", "é", "a".repeat(65), "a*", "$SYS"),
-      fc.string({ unit: "binary" }).filter((text) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/.test(text)),
+      fc.string({ unit: anyCharacter }).filter((text) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/.test(text)),
     );
     fc.assert(
       fc.property(hostile, (bad) => {

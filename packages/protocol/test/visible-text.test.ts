@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { visibleText } from "../src/words.ts";
+import { anyCharacter } from "./any-character.ts";
 
 describe("a text for a terminal", () => {
   it("has control characters as escapes, and everything else unchanged", () => {
@@ -13,7 +14,7 @@ describe("a text for a terminal", () => {
 
   it("has no control characters except line breaks and tabs", () => {
     fc.assert(
-      fc.property(fc.string({ unit: "binary" }), (text) => {
+      fc.property(fc.string({ unit: anyCharacter }), (text) => {
         expect(visibleText(text).replaceAll(/[\n\t]/g, "")).not.toMatch(/\p{Cc}/u);
       }),
     );

@@ -1,6 +1,7 @@
 /** Tests the normalised form of values, with examples, and that normalising again changes nothing. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { anyCharacter } from "../../../packages/protocol/test/any-character.ts";
 import { nearlyEqual, normaliseText } from "../team/nlu/text.ts";
 import { findTimes } from "../team/nlu/times.ts";
 import { dayOf, normaliseValue } from "../team/nlu/values.ts";
@@ -52,7 +53,7 @@ describe("the functions for texts", () => {
 
   it("don't throw for any text, and limit the length of the result", () => {
     fc.assert(
-      fc.property(fc.string({ unit: "binary" }), (text) => {
+      fc.property(fc.string({ unit: anyCharacter }), (text) => {
         expect(normaliseText(text).length).toBeLessThanOrEqual(text.length * 10 + 10);
       }),
     );

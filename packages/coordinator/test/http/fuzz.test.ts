@@ -5,6 +5,7 @@
 import { isFactName, isId, isJson, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { anyCharacter } from "../../../protocol/test/any-character.ts";
 import type { SubmitRequest } from "../../src/api/requests/api.ts";
 import { expectError, type Harness, harness } from "./harness.ts";
 
@@ -16,7 +17,7 @@ beforeAll(() => {
 afterAll(() => h[Symbol.asyncDispose]());
 
 const RUNS = 600;
-const text = fc.string({ unit: "binary", maxLength: 24 });
+const text = fc.string({ unit: anyCharacter, maxLength: 24 });
 const name = fc.oneof(text, fc.constantFrom("hotels", "__proto__", "constructor", "toString", "", "a.b", "x".repeat(200)));
 const anything = fc.anything({ withNullPrototype: false, maxDepth: 4 });
 const numberish = fc.oneof(fc.double(), fc.integer(), fc.constantFrom(-0, 1e308, Number.MAX_SAFE_INTEGER, 0.5), anything);

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import type { FactsDelta, TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { anyCharacter } from "../../../protocol/test/any-character.ts";
 import { appendEvent, type ChainEnd, eventId, type Sha256, verifyChain } from "../../src/rules/transcript/transcript.ts";
 
 const sha256: Sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
@@ -40,7 +41,7 @@ const unlinked: fc.Arbitrary<Unlinked> = fc.record({
   task: fc.string({ maxLength: 5 }),
   step: fc.nat(100),
   by: fc.string({ maxLength: 5 }),
-  text: fc.string({ unit: "binary", maxLength: 20 }),
+  text: fc.string({ unit: anyCharacter, maxLength: 20 }),
   facts,
 });
 const chain = fc.array(unlinked, { minLength: 1, maxLength: 8 }).map((events) => chainOf(events));

@@ -3,13 +3,14 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CONTEXT_DIM, embedText, type FactsDelta } from "../../src/index.ts";
 import { EVIDENCE_SHARE, evidenceOf, foldEvidence } from "../../src/negotiation/evidence.ts";
+import { anyCharacter } from "../any-character.ts";
 import { squaredNorm } from "./oracle.ts";
 
 const facts = fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), fc.oneof(fc.string(), fc.integer(), fc.constant(null)), { maxKeys: 3 });
 
 test("evidence stays finite with ‖E‖ ≤ 1, whatever the steps settle, and no input is modified", () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.string({ unit: "binary" }), facts), { minLength: 1, maxLength: 6 }), (steps) => {
+    fc.property(fc.array(fc.tuple(fc.string({ unit: anyCharacter }), facts), { minLength: 1, maxLength: 6 }), (steps) => {
       let evidence: Float32Array = new Float32Array(CONTEXT_DIM);
       for (const [output, set] of steps) {
         const before = evidence.slice();
