@@ -31,7 +31,8 @@ let parked: { readonly task: string; readonly conversation: string };
 const requires = (skill: string) => ({ requires: { [skill]: 1 } });
 
 beforeAll(async () => {
-  [cluster, browser] = await Promise.all([startOrders({ team: teamFile("sights") }), startBrowser()]);
+  // It grows for the last tests. Until then, further coordinators would only use processor time.
+  [cluster, browser] = await Promise.all([startOrders({ team: teamFile("sights"), coordinators: 1 }), startBrowser()]);
   [url = ""] = cluster.info.http;
   walk = await cluster.submit({ input: JSON.stringify({ hops: HOPS }), ...requires("walking-east"), maxTransitions: HOPS });
   stroll = await cluster.submit({ input: JSON.stringify({ hops: 9 }), ...requires("walking-east") });
@@ -70,14 +71,12 @@ describe("the page", () => {
     await page.getByRole("link", { name: "Tasks", exact: true }).waitFor();
   });
 
-  it("shows the state of the cluster and the tasks that need a person", async () => {
+  it("shows the tasks that need a person", async () => {
     await using one = await open("#/");
     const { page } = one;
-    await page.getByText(/3 of 3 coordinators, leader c\d in term \d+, 2 workers, 1 task waiting for a person/).waitFor();
+    await page.getByText(/leader c1 in term \d+, 2 workers, 1 task waiting for a person/).waitFor();
     await page.getByRole("link", { name: "pay for it" }).waitFor();
     await page.getByRole("link", { name: /1 task failed in the last ten minutes/ }).waitFor();
-    for (const name of ["c1", "c2", "c3", "w1", "w2"]) await page.getByRole("heading", { name, exact: true }).waitFor();
-    await page.getByText(/live, from c1/).waitFor();
     expect(one.mistakes).toEqual([]);
   });
 
@@ -225,6 +224,52 @@ describe("the page", () => {
     }
     expect(found).toEqual([]);
   });
+});
+
+describe("the page of a cluster that requires a token", () => {
+  it("asks for the token, rejects a wrong one, and keeps the right one for the tab only", async () => {
+    await using h = harness({
+      token: "a-long-secret",
+      page: { folder: pageFolder, experimentsFolder: pageFolder, origins: [] },
+      level: "silent",
+    });
+    const address = await h.open();
+    await using one = await open("#/agents", address);
+    const { page } = one;
+    await page.getByLabel("Token").fill("wrong");
+    await page.getByRole("button", { name: "Open" }).click();
+    await page.getByText("The cluster rejected this token.").waitFor();
+    expect(await violations(page)).toEqual([]);
+    await page.getByLabel("Token").fill("a-long-secret");
+    await page.getByRole("button", { name: "Open" }).click();
+    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    await page.reload();
+    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    expect(await page.evaluate(() => localStorage.length)).toBe(0);
+    expect(one.mistakes).toEqual([]);
+  });
+});
+
+describe("a person on the page", () => {
+  beforeAll(() => cluster.ask("DELETE", `/v1/tasks/${parked.task}`));
+  peopleSuite(() => ({ cluster, browser, url }));
+});
+
+describe("the page of three coordinators", () => {
+  beforeAll(async () => {
+    const { code, stderr } = await cluster.cli(["scale", "coordinators", "3", "--data-dir", cluster.dataDir]);
+    expect(code, stderr).toBe(0);
+    cluster.followMembers();
+  }, START_MS);
+
+  it("shows the state of the cluster", async () => {
+    await using one = await open("#/");
+    const { page } = one;
+    await page.getByText(/3 of 3 coordinators, leader c\d in term \d+, 2 workers/).waitFor();
+    for (const name of ["c1", "c2", "c3", "w1", "w2"]) await page.getByRole("heading", { name, exact: true }).waitFor();
+    await page.getByText(/live, from c1/).waitFor();
+    expect(one.mistakes).toEqual([]);
+  });
 
   it("switches to another coordinator when its own is killed or paused", async () => {
     await using one = await open("#/");
@@ -272,7 +317,8 @@ describe("the page of a coordinator that crashed and started again", () => {
     const { page } = one;
     await page.getByText("live, from c1").waitFor();
     await page.getByText(/coordinators? crashed: c1/).waitFor();
-    await page.getByRole("link", { name: /1 task failed in the last ten minutes/ }).waitFor();
+    // One failed at the beginning, and two in the tests of people.
+    await page.getByRole("link", { name: /3 tasks failed in the last ten minutes/ }).waitFor();
     await page.getByRole("link", { name: "History" }).click();
     await page.getByText("Coordinator c1 started again after a crash.").getByRole("link", { name: "Log of c1" }).click();
     await page.getByText("coordinator is up").first().waitFor();
@@ -280,33 +326,4 @@ describe("the page of a coordinator that crashed and started again", () => {
     expect((await cluster.ask("GET", "/v1/logs/nats")).status).toBe(404);
     expect(one.mistakes).toEqual([]);
   });
-});
-
-describe("the page of a cluster that requires a token", () => {
-  it("asks for the token, rejects a wrong one, and keeps the right one for the tab only", async () => {
-    await using h = harness({
-      token: "a-long-secret",
-      page: { folder: pageFolder, experimentsFolder: pageFolder, origins: [] },
-      level: "silent",
-    });
-    const address = await h.open();
-    await using one = await open("#/agents", address);
-    const { page } = one;
-    await page.getByLabel("Token").fill("wrong");
-    await page.getByRole("button", { name: "Open" }).click();
-    await page.getByText("The cluster rejected this token.").waitFor();
-    expect(await violations(page)).toEqual([]);
-    await page.getByLabel("Token").fill("a-long-secret");
-    await page.getByRole("button", { name: "Open" }).click();
-    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
-    await page.reload();
-    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
-    expect(await page.evaluate(() => localStorage.length)).toBe(0);
-    expect(one.mistakes).toEqual([]);
-  });
-});
-
-describe("a person on the page", () => {
-  beforeAll(() => cluster.ask("DELETE", `/v1/tasks/${parked.task}`));
-  peopleSuite(() => ({ cluster, browser, url }));
 });

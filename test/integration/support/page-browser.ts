@@ -31,16 +31,28 @@ export async function startBrowser(): Promise<Browser> {
   if (executablePath === undefined) throw new Error("the page's tests need a Chromium: sudo apt-get install chromium");
   // Chromium's sandbox does not work as root, which is usual in containers.
   const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  return chromium.launch({ executablePath, args });
+  // All pages share one context and one process, which an empty page keeps alive. A process for each page would take almost twice the time.
+  const browser = await chromium.launch({ executablePath, args: [...args, "--renderer-process-limit=1"] });
+  const context = await browser.newContext({ reducedMotion: "reduce", permissions: ["clipboard-read", "clipboard-write"] });
+  await context.newPage();
+  return browser;
 }
 
 /** Timeout for content to appear, long enough for a busy machine. */
 const WAIT_MS = 90_000;
 
+/** Opens a new tab, without the cookies and the storage of earlier ones. */
 export async function openPage(browser: Browser, url: string, { width, height, scheme }: Look = WIDE): Promise<WatchedPage> {
-  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce" });
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  const [context] = browser.contexts();
+  if (context === undefined) throw new Error("the browser must come from startBrowser");
   const page = await context.newPage();
+  const session = await context.newCDPSession(page);
+  await Promise.all([
+    session.send("Storage.clearDataForOrigin", { origin: new URL(url).origin, storageTypes: "local_storage" }),
+    context.clearCookies(),
+    page.setViewportSize({ width, height }),
+    page.emulateMedia({ colorScheme: scheme }),
+  ]);
   page.setDefaultTimeout(WAIT_MS);
   const mistakes: string[] = [];
   page.on("pageerror", (error) => mistakes.push(`${error.name}: ${error.message}`));
@@ -48,7 +60,7 @@ export async function openPage(browser: Browser, url: string, { width, height, s
     if (message.type() === "error" && !message.text().startsWith("Failed to load resource")) mistakes.push(message.text());
   });
   await page.goto(url);
-  return { page, mistakes, [Symbol.asyncDispose]: () => context.close() };
+  return { page, mistakes, [Symbol.asyncDispose]: () => page.close() };
 }
 
 /** Dark mode changes only colours, and a narrow window has the same colours as a wide one. */
