@@ -60,15 +60,18 @@ function entriesOf(packages: string): readonly string[] {
   return [...PROGRAMS, ...exported].filter((path) => path.endsWith(".ts") && existsSync(join(packages, path)));
 }
 
+const hookFileOf = (packages: string): string => join(packages, FOLDER, "hook.mjs");
+
 /** Node's option that makes a process load the bundles of these packages. */
-export const bundlesOption = (packages: string): string => `--import=${pathToFileURL(join(packages, FOLDER, "hook.mjs")).href}`;
+export const bundlesOption = (packages: string): string => `--import=${pathToFileURL(hookFileOf(packages)).href}`;
 
 /**
  * Builds the bundles, and saves their compiled code.
  * @param packages the folder with the packages, of this version or of a release
  * @param env names the folder for the compiled code in NODE_COMPILE_CACHE
+ * @returns the file of the hook
  */
-export async function bundle(packages: string, env: NodeJS.ProcessEnv): Promise<void> {
+export async function bundle(packages: string, env: NodeJS.ProcessEnv): Promise<string> {
   const outdir = join(packages, FOLDER);
   rmSync(outdir, { recursive: true, force: true });
   const entries = entriesOf(packages).map((path) => ({ in: join(packages, path), out: path.replaceAll("/", "-") }));
@@ -87,6 +90,7 @@ export async function bundle(packages: string, env: NodeJS.ProcessEnv): Promise<
     logLevel: "error",
   });
   const urls = entries.map((entry) => [entry.in, join(outdir, `${entry.out}.mjs`)].map((path) => pathToFileURL(path).href));
-  writeFileSync(join(outdir, "hook.mjs"), hookOf(Object.fromEntries(urls)));
+  writeFileSync(hookFileOf(packages), hookOf(Object.fromEntries(urls)));
   saveCompiledCode(outdir, env);
+  return hookFileOf(packages);
 }

@@ -17,56 +17,51 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { zstdDecompressSync } from "node:zlib";
-import { bundle, bundlesOption } from "@triad/testkit";
+import { bundle } from "@triad/testkit";
 
 const root = resolve(import.meta.dirname, "../../..");
 const archiveOf = (release: string): string => join(root, `test/released/packages-${release}.tar.zst`);
-const LEFT_OUT: ReadonlySet<string> = new Set(["test", "page", "build", "dist", "lib"]);
 
 export type Version = "released" | "current";
 
 export class Installation implements Disposable {
   readonly folder: string = realpathSync(mkdtempSync(join(tmpdir(), "triad installation ")));
+  readonly #packages: string = join(this.folder, "packages");
+  /** Makes the release's processes load its bundles. It lies outside of the packages, because it must exist while either version is installed. */
+  readonly #hook: string = join(this.folder, "hook.mjs");
   #version: Version = "released";
 
   /** @param release the commit of the released version */
   constructor(release: string) {
-    mkdirSync(join(this.folder, "versions/current"), { recursive: true });
     execFileSync("tar", ["-xmf", "-", "--no-same-owner", "-C", this.folder], {
       input: zstdDecompressSync(readFileSync(archiveOf(release))),
     });
-    for (const name of readdirSync(join(root, "packages"))) {
-      const from = join(root, "packages", name);
-      const own = join(this.folder, "versions/current", name);
-      cpSync(from, own, { recursive: true, verbatimSymlinks: true, filter: (path) => path === from || !LEFT_OUT.has(basename(path)) });
-      // The release uses this checkout's dependencies, by links into the same store.
-      const released = join(this.folder, "packages", name);
-      if (existsSync(released) && existsSync(join(own, "node_modules")))
-        cpSync(join(own, "node_modules"), join(released, "node_modules"), { recursive: true, verbatimSymlinks: true });
+    // The release uses this checkout's dependencies, by links into the same store.
+    for (const name of readdirSync(this.#packages)) {
+      const links = join(root, "packages", name, "node_modules");
+      if (existsSync(links)) cpSync(links, join(this.#packages, name, "node_modules"), { recursive: true, verbatimSymlinks: true });
     }
     mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
     cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), { recursive: true, verbatimSymlinks: true });
+    symlinkSync(join(root, "packages"), join(this.folder, "current"));
   }
 
-  /** Bundles both versions. Then the released one is installed. */
+  /** Bundles the release, which is installed first. */
   async prepare(): Promise<void> {
-    for (const version of ["current", "released"] as const) {
-      this.install(version);
-      await bundle(join(this.folder, "packages"), { ...process.env, ...this.env });
-    }
+    cpSync(await bundle(this.#packages, process.env), this.#hook);
   }
 
-  /** For processes of this installation. Both versions have the same paths, so each needs its own folder for compiled code. */
+  /** For processes of this installation. */
   get env(): Readonly<Record<string, string>> {
-    const packages = join(this.folder, "packages");
-    return { NODE_COMPILE_CACHE: join(packages, ".compiled"), NODE_OPTIONS: bundlesOption(packages) };
+    return { NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${pathToFileURL(this.#hook).href}` };
   }
 
   /** The entry file of the installed version. */
   get main(): string {
-    return join(this.folder, "packages/cli/src/main.ts");
+    return join(this.#packages, "cli/src/main.ts");
   }
 
   /** Copies a file into the installation, so that it imports `@triad/…` from there. */
@@ -78,8 +73,8 @@ export class Installation implements Disposable {
 
   install(version: Version): void {
     if (version === this.#version) return;
-    renameSync(join(this.folder, "packages"), join(this.folder, "versions", this.#version));
-    renameSync(join(this.folder, "versions", version), join(this.folder, "packages"));
+    renameSync(this.#packages, join(this.folder, this.#version));
+    renameSync(join(this.folder, version), this.#packages);
     this.#version = version;
   }
 
