@@ -4,10 +4,11 @@
  * message if Prometheus is missing.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { eventually, freePorts } from "@triad/testkit";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
 import { ContainerProcesses, type Running } from "./support/container-processes.ts";
 import { DOCUMENTED_METRICS } from "./support/documented-metrics.ts";
@@ -68,28 +69,6 @@ const firing = async (): Promise<readonly Alert[]> =>
     ({ state, labels }) => state === "firing" && !BUSY_MACHINE.has(labels["alertname"]),
   );
 
-beforeAll(async () => {
-  containers = await ContainerProcesses.start(teamFile("orders"));
-  const [port] = [await freePorts(1)];
-  api = `http://127.0.0.1:${port}`;
-  const store = join(containers.folder, "tsdb");
-  const flags = [`--config.file=${writeConfig(join(containers.folder, "prometheus"))}`, `--storage.tsdb.path=${store}`];
-  prometheus = containers.run("prometheus", [...flags, `--web.listen-address=127.0.0.1:${port}`], {}, "prometheus");
-  await eventually(
-    "every coordinator and the worker are ready",
-    async () => {
-      const ready = [...containers.coordinators, containers.worker].map(async (one) => (await fetch(`${one?.url}/readyz`)).status);
-      return (await Promise.all(ready)).every((status) => status === 200);
-    },
-    { withinMs: 40_000 },
-  ).catch((error: unknown) => {
-    const logs = [...containers.coordinators, containers.worker].map((one) => one?.process.log.slice(-500));
-    throw new Error(logs.join("\n"), { cause: error });
-  });
-}, START_MS);
-
-afterAll(() => containers?.[Symbol.asyncDispose](), START_MS);
-
 describe("the files for Prometheus", () => {
   const promtool = (...args: string[]) => spawnSync("promtool", args, { cwd: folder, encoding: "utf8" });
 
@@ -109,7 +88,8 @@ describe("the files for Prometheus", () => {
     const tried = readFileSync(join(folder, "rules.test.yml"), "utf8");
     expect(names.filter((name) => !tried.includes(`alertname="${name}"`))).toEqual([]);
 
-    const mute = join(containers.folder, "mute");
+    const mute = mkdtempSync(join(tmpdir(), "triad rules "));
+    onTestFinished(() => rmSync(mute, { recursive: true }));
     cpSync(folder, mute, { recursive: true });
     writeFileSync(join(mute, "rules.yml"), readFileSync(join(folder, "rules.yml"), "utf8").replace("> 0.25", "> 25"));
     const judged = spawnSync("promtool", ["test", "rules", "rules.test.yml"], { cwd: mute, encoding: "utf8" });
@@ -118,6 +98,28 @@ describe("the files for Prometheus", () => {
 });
 
 describe("a cluster that Prometheus scrapes", () => {
+  beforeAll(async () => {
+    containers = await ContainerProcesses.start(teamFile("orders"));
+    const [port] = [await freePorts(1)];
+    api = `http://127.0.0.1:${port}`;
+    const store = join(containers.folder, "tsdb");
+    const flags = [`--config.file=${writeConfig(join(containers.folder, "prometheus"))}`, `--storage.tsdb.path=${store}`];
+    prometheus = containers.run("prometheus", [...flags, `--web.listen-address=127.0.0.1:${port}`], {}, "prometheus");
+    await eventually(
+      "every coordinator and the worker are ready",
+      async () => {
+        const ready = [...containers.coordinators, containers.worker].map(async (one) => (await fetch(`${one?.url}/readyz`)).status);
+        return (await Promise.all(ready)).every((status) => status === 200);
+      },
+      { withinMs: 40_000 },
+    ).catch((error: unknown) => {
+      const logs = [...containers.coordinators, containers.worker].map((one) => one?.process.log.slice(-500));
+      throw new Error(logs.join("\n"), { cause: error });
+    });
+  }, START_MS);
+
+  afterAll(() => containers?.[Symbol.asyncDispose](), START_MS);
+
   it("passes the image's health check, and refuses metrics without the token", async () => {
     for (const { url } of containers.coordinators) {
       expect(containers.healthy(new URL(url).port)).toBe(0);

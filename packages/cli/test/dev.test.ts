@@ -1,10 +1,11 @@
 /** Tests `triad dev` as a user sees it: one process, answers, reloading a saved team, and the data that survives a kill. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { TaskView } from "@triad/protocol";
-import { freePorts, KEEP_COMPILED_CODE } from "@triad/testkit";
+import { freePorts } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { taskLines } from "../src/tasks/dev-lines.ts";
 import { eventually } from "./eventually.ts";
@@ -16,6 +17,8 @@ const WALKERS = 8;
 
 let folder = "";
 let team = "";
+/** `triad dev` loads with other flags of V8, so the compiled code of other processes is useless to it. */
+let compiled = "";
 /** Chosen here, because another program may use the default port of `triad dev`. */
 let port = 0;
 const running = new Set<ChildProcessByStdio<null, Readable, Readable>>();
@@ -25,11 +28,12 @@ beforeAll(async () => {
   port = await freePorts();
   folder = mkdtempSync(join(import.meta.dirname, ".dev-"));
   team = join(folder, "team.ts");
+  compiled = mkdtempSync(join(tmpdir(), "triad-compiled-"));
   write("Hello");
 });
 afterAll(() => {
   for (const child of running) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
+  for (const path of [folder, compiled]) rmSync(path, { recursive: true, force: true });
 });
 
 /** The greeting has its own file in another folder, because the team must be reloaded for that too. */
@@ -52,7 +56,7 @@ async function dev(): Promise<{
   readonly end: (signal: NodeJS.Signals) => Promise<number | null>;
 }> {
   const child = spawn(process.execPath, [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data")], {
-    ...{ cwd: folder, env: cleanEnvironment(KEEP_COMPILED_CODE), stdio: ["ignore", "pipe", "pipe"] },
+    ...{ cwd: folder, env: cleanEnvironment({ NODE_COMPILE_CACHE: compiled }), stdio: ["ignore", "pipe", "pipe"] },
   });
   running.add(child);
   let text = "";
