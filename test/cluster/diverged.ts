@@ -46,10 +46,7 @@ export function divergedSuite(shared: () => TestCluster): void {
         const own = (await cluster.view()).coordinators.find(({ id }) => id === "c2");
         return readCheckpoint(join(cluster.dataDir, "c2", "state"))?.index === own?.appliedIndex;
       });
-      expect((await cluster.down()).code).toBe(0);
-      await poison("c2");
-      await cluster.up();
-      await cluster.steady();
+      await cluster.without("c2", () => poison("c2"));
       const log = (): string => readFileSync(join(cluster.dataDir, "logs", "c2.log"), "utf8");
       await eventually(
         "the one that differs stops",
@@ -76,6 +73,13 @@ export function divergedSuite(shared: () => TestCluster): void {
       const others = view.coordinators.filter(({ id }) => id !== "c2");
       expect(others.map(({ id }) => id)).toContain(view.leader);
       expect(log()).not.toContain('"code":"TRIAD_INTERNAL"');
+    });
+
+    it("can be replaced", async () => {
+      const { code, stderr } = await cluster.cli(["coordinators", "replace", "c2", "--data-dir", cluster.dataDir]);
+      expect(code, stderr).toBe(0);
+      cluster.followMembers();
+      expect((await cluster.steady()).coordinators.map(({ id }) => id)).toEqual(["c1", "c3", "c4"]);
     });
   });
 }

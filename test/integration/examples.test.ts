@@ -73,7 +73,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\btriad dev\b/, "runs until it is told to end; packages/cli/test/dev.test.ts"],
   [/^(?:scripts\/)?triad run\b/, "test/integration/orders/run-batch.ts"],
   [/^(?:scripts\/)?triad (?:backup|restore)\b/, "names folders of an operator's machines; test/integration/large/backup.ts"],
-  [/^(?:scripts\/)?triad deploy\b/, "needs a cluster and another version of its team; test/cluster.test.ts"],
+  [/^(?:scripts\/)?triad deploy\b/, "needs a cluster and another version of its team; test/cluster/deploy.ts"],
   [
     /^triad worker\b|\b10\.0\.0\.\d\b|^export TRIAD_API_TOKEN_FILE=/,
     "names another machine; test/integration/versions.test.ts, members.test.ts",

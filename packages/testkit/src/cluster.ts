@@ -270,6 +270,21 @@ export class TestCluster implements AsyncDisposable {
     strike(pid, "SIGCONT");
   }
 
+  /** Stops one coordinator in order, runs `work`, and waits until it is back. The supervisor is suspended meanwhile, because it would start it again. */
+  async without(id: string, work: () => void | Promise<void>): Promise<void> {
+    const pid = (await this.steady()).coordinators.find((one) => one.id === id)?.pid ?? 0;
+    const { supervisor } = this.info.pids;
+    strike(supervisor, "SIGSTOP");
+    try {
+      if (!strike(pid, "SIGTERM")) throw new Error(`there is no coordinator ${id}`);
+      await eventually(`${id} has ended`, () => !isAlive(pid));
+      await work();
+    } finally {
+      strike(supervisor, "SIGCONT");
+    }
+    await this.steady();
+  }
+
   #strike(what: string, signal: NodeJS.Signals, pick: (view: ClusterView) => number | undefined): Promise<number> {
     return eventually(`killing ${what}`, async () => {
       const pid = pick(await this.view());

@@ -83,7 +83,7 @@ export class NatsServer implements AsyncDisposable {
     this.#running = await run(this.#folder, this.port);
   }
 
-  /** Replaces the additional configuration. Takes effect on the next restart. */
+  /** Replaces the additional configuration. Takes effect on the next restart or SIGHUP. */
   configure(config: string): void {
     writeConfig(this.#folder, this.port, config);
   }

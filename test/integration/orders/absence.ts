@@ -2,7 +2,7 @@
 import { request } from "node:http";
 import { askOnce, errorOf, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Orders, START_MS, teamFile } from "../support/orders-cluster.ts";
+import { Orders, START_MS } from "../support/orders-cluster.ts";
 
 export function absenceSuite(shared: () => TestCluster): void {
   /** How long a coordinator looks for a leader, and the margin for a busy machine. */
@@ -39,32 +39,6 @@ export function absenceSuite(shared: () => TestCluster): void {
         const ended = await cluster.outcome(task);
         expect([ended.status, ended.steps?.map(({ attempt }) => attempt)]).toEqual(["completed", [1]]);
       }
-    });
-
-    it("gives steps to a worker that was started separately with only the address of nats-server", async () => {
-      await scale(0);
-      const { task } = await orders.submit("voting");
-      const joined = cluster.cli(
-        [
-          "worker",
-          "--id",
-          "w-elsewhere",
-          "--nats",
-          cluster.info.nats,
-          "--team",
-          teamFile("orders"),
-          "--threads",
-          "1",
-          "--log-level",
-          "error",
-        ],
-        60_000,
-      );
-      expect((await cluster.outcome(task)).steps?.[0]?.worker).toBe("w-elsewhere");
-      const pid = (await orders.workers()).find(({ id }) => id === "w-elsewhere")?.pid ?? 0;
-      process.kill(pid, "SIGTERM");
-      expect((await joined).code).toBe(0);
-      await scale(1);
     });
 
     it("refuses tasks without a majority with a retryable 503, still answers reads, and later accepts them again", async () => {

@@ -1,10 +1,10 @@
 /**
- * Tests the data on disk after a run in which a leader and a worker were killed. The three logs must be equal. Each one, applied from the beginning, must give
- * the state that clients were told, with every step committed once.
+ * Tests a run in which a leader and a worker are killed: first what clients were told, then the data on disk. The three logs must be equal. Each one, applied
+ * from the beginning, must give the state that clients were told, with every step committed once.
  */
 import { join } from "node:path";
 import { type OfflineLog, type ReplayedStep, readLog, replayLog } from "@triad/coordinator/offline";
-import { eventually, type TaskView, type TestCluster } from "@triad/testkit";
+import { type Answer, errorOf, eventually, type TaskView, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Ledger } from "../support/ledger.ts";
 import { Orders, START_MS, stepsOf } from "../support/orders-cluster.ts";
@@ -19,22 +19,29 @@ export function replaySuite(shared: () => TestCluster): void {
   /** The answers to the clients, and the index that all coordinators had applied then. */
   let told: readonly TaskView[];
   let applied: number;
+  /** Whether the transcript of each of these tasks was verified. */
+  let verified: readonly (boolean | undefined)[];
+  /** The answers to the first request's key, sent again while there was no leader: with the same input, and with another. */
+  let again: { readonly task: string };
+  let conflict: Answer;
 
   beforeAll(async () => {
     ledger = new Ledger();
     cluster = shared();
     const orders = new Orders(cluster);
     const order = { hops: HOPS, waitMs: 60, ledger: ledger.file };
-    const accepted = await Promise.all(Array.from({ length: TASKS }, () => orders.submit("walking", order)));
+    const walk = (i: number) => orders.submit("walking", order, { idempotencyKey: `walk-${i}` });
+    const accepted = await Promise.all(Array.from({ length: TASKS }, (_, i) => walk(i)));
     await eventually("every walk is under way", () => ledger.count("start") >= TASKS);
     await cluster.killLeader();
     await cluster.killWorker();
-    const ended = await Promise.all(accepted.map(({ task }) => cluster.outcome(task)));
-    const other = [
-      await orders.run("voting", {}, { strategy: { kind: "ensemble", agents: 3, aggregate: "majority" } }),
-      await orders.run("throwing"),
-    ];
-    told = [...ended, ...other];
+    // Sent while there is no leader: the client retries until a coordinator accepts them.
+    const strategy = { kind: "ensemble", agents: 3, aggregate: "majority" };
+    const [repeated, ...others] = await Promise.all([walk(0), orders.submit("voting", {}, { strategy }), orders.submit("throwing")]);
+    again = repeated;
+    conflict = await cluster.ask("POST", "/v1/tasks", { body: { input: "another", requires: { walking: 1 }, idempotencyKey: "walk-0" } });
+    told = await Promise.all([...accepted, ...others].map(({ task }) => cluster.outcome(task)));
+    verified = await Promise.all(told.map(async ({ conversation }) => (await orders.conversation(conversation)).verified));
     await cluster.steady();
     applied = await eventually("all coordinators have applied the same index, and have the same state", async () => {
       // Each coordinator's own view, because its data about the others is up to one heartbeat old.
@@ -66,11 +73,24 @@ export function replaySuite(shared: () => TestCluster): void {
 
   const nameOf = ({ task, n }: { readonly task: string; readonly n: number }): string => `${task} ${n}`;
 
-  describe("the logs after a leader and a worker were killed", () => {
-    it("belong to tasks that all ended as expected", () => {
+  describe("a cluster whose leader and worker are killed", () => {
+    it("loses no task, step or fact, and uses no second attempt", () => {
       expect(told.map(({ status }) => status)).toEqual([...Array.from({ length: TASKS + 1 }, () => "completed"), "failed"]);
+      expect(verified).toEqual(told.map(() => true));
+      for (const { steps = [], facts, output } of told.slice(0, TASKS)) {
+        expect(steps.map(({ n, attempt }) => [n, attempt])).toEqual(Array.from({ length: HOPS }, (_, i) => [i + 1, 1]));
+        for (let i = 1; i < HOPS; i++) expect(steps[i]?.agent).not.toBe(steps[i - 1]?.agent);
+        const marks = Object.fromEntries(steps.map(({ agent }, i) => [`mark-${i}`, `${agent} was here`]));
+        expect([facts, output]).toEqual([{ walked: HOPS, missing: [], ...marks }, `${steps.at(-1)?.agent} took hop ${HOPS - 1}`]);
+      }
     });
 
+    it("still knows idempotency keys", () => {
+      expect([again.task, conflict.status, errorOf(conflict)?.code]).toEqual([told[0]?.task, 409, "TRIAD_IDEMPOTENCY_CONFLICT"]);
+    });
+  });
+
+  describe("the logs after a leader and a worker were killed", () => {
     it("have the same entries at all coordinators", () => {
       const [first = [], ...others] = NODES.map((node) => committed(readLog(folderOf(node))));
       expect(first.length).toBeGreaterThan(TASKS);

@@ -2,55 +2,36 @@
  * Tests that running steps survive a change of coordinators. A worker's token is part of the state, so workers need not register again and steps don't run
  * again. If an assignment was committed but not sent, a comparison finds it, and it is sent once. A ledger outside Triad counts what really ran.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
 import { limits } from "@triad/protocol";
-import { eventually, NatsServer, strike, type TestCluster } from "@triad/testkit";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Ledger } from "./support/ledger.ts";
-import { Orders, START_MS, startOrders } from "./support/orders-cluster.ts";
-import { readEvents } from "./support/task-events.ts";
+import { eventually, type NatsServer, strike, type TestCluster } from "@triad/testkit";
+import { beforeAll, expect, it } from "vitest";
+import { Ledger } from "../support/ledger.ts";
+import { Orders } from "../support/orders-cluster.ts";
+import { readEvents } from "../support/task-events.ts";
+import { configOf, type OutageTests } from "./set-up.ts";
 
-let folder: string;
-let nats: NatsServer;
-let cluster: TestCluster;
-let orders: Orders;
+export function runningStepsSuite(shared: () => OutageTests): void {
+  let server: NatsServer;
+  let cluster: TestCluster;
+  let orders: Orders;
 
-/** The permissions of all clients of this nats-server, which reads them again on SIGHUP. */
-const permissionsFile = (): string => join(folder, "permissions.conf");
-const allowAll = (): void => writeFileSync(permissionsFile(), 'permissions = { publish = ">", subscribe = ">" }\n');
-const denyInboxes = (): void =>
-  writeFileSync(permissionsFile(), 'permissions = { publish = { allow = ">", deny = "triad.*.worker.*.inbox" }, subscribe = ">" }\n');
+  beforeAll(() => {
+    ({ server, cluster } = shared());
+    orders = new Orders(cluster);
+  });
 
-/** nats-server applies changed permissions without closing connections, and logs it. */
-async function reload(): Promise<void> {
-  const count = (): number => nats.log.match(/Reloaded server configuration/g)?.length ?? 0;
-  const before = count();
-  if (!strike(nats.pid, "SIGHUP")) throw new Error("nats-server is gone");
-  await eventually("nats-server has read its permissions", () => count() > before);
-}
+  /** nats-server applies changed permissions without closing connections, and logs it. */
+  async function reload(config: string): Promise<void> {
+    const count = (): number => server.log.match(/Reloaded server configuration/g)?.length ?? 0;
+    const before = count();
+    server.configure(config);
+    if (!strike(server.pid, "SIGHUP")) throw new Error("nats-server is gone");
+    await eventually("nats-server has read its permissions", () => count() > before);
+  }
 
-beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "triad-permissions-"));
-  allowAll();
-  const user = `{ user: "u", password: "p", include "../${basename(folder)}/permissions.conf" }`;
-  nats = await NatsServer.start({ config: `authorization { users = [${user}] }` });
-  cluster = await startOrders({ nats: `nats://u:p@127.0.0.1:${nats.port}` });
-  orders = new Orders(cluster);
-}, START_MS);
+  /** How often each worker has registered, according to its log. */
+  const registrations = (): readonly number[] => ["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length ?? 0);
 
-afterAll(async () => {
-  if (folder !== undefined) allowAll();
-  await cluster?.[Symbol.asyncDispose]();
-  await nats?.[Symbol.asyncDispose]();
-  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
-}, START_MS);
-
-/** How often each worker has registered, according to its log. */
-const registrations = (): readonly number[] => ["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length ?? 0);
-
-describe("a running step", () => {
   it("is not repeated when two of three coordinators are killed, and its worker stays registered", async () => {
     using ledger = new Ledger();
     const before = registrations();
@@ -102,17 +83,15 @@ describe("a running step", () => {
     using ledger = new Ledger();
     const before = registrations();
     // From now on no message reaches a worker, as if the leader had died just before sending.
-    denyInboxes();
-    await reload();
+    await reload(configOf({ publish: '{ allow = ">", deny = "triad.*.worker.*.inbox" }' }));
     const { task } = await orders.submit("waiting", { waitMs: 200, ledger: ledger.file });
     const committed = await readEvents(cluster.info.http[0] ?? "", task, { until: (events) => events.at(-1)?.event === "routed" });
     expect(committed.map(({ event }) => event)).toEqual(["accepted", "routed"]);
-    await eventually("the dispatch is on no wire", () => /Publish Violation.*\.worker\.w\d\.inbox/.test(nats.log));
+    await eventually("the dispatch is on no wire", () => /Publish Violation.*\.worker\.w\d\.inbox/.test(server.log));
     const leader = await orders.leader();
     expect(strike(leader.pid, "SIGKILL")).toBe(true);
     expect(ledger.lines).toEqual([]);
-    allowAll();
-    await reload();
+    await reload(configOf());
     const ended = await cluster.outcome(task);
     expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
     expect(ledger.lines.map(({ event, attempt }) => [event, attempt])).toEqual([["start", 1]]);
@@ -127,15 +106,15 @@ describe("a running step", () => {
     const before = registrations();
     const { task } = await orders.submit("waiting", { waitMs: 1_000, ledger: ledger.file });
     await eventually("the step runs", () => ledger.count("start") === 1);
-    nats.pause();
+    server.pause();
     // The step ends meanwhile, but its result can't reach the leader.
     await new Promise((resolve) => setTimeout(resolve, limits.WORKER_LOST_MS + 1_000));
-    nats.resume();
-    await nats.restart("SIGKILL");
+    server.resume();
+    await server.restart("SIGKILL");
     const ended = await cluster.outcome(task);
     expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual(["completed", "waited", 1]);
     expect([ledger.count("start"), ledger.count("aborted")]).toEqual([1, 0]);
     expect(registrations()).toEqual(before);
     await cluster.steady();
   });
-});
+}

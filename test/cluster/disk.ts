@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
-import { START_MS } from "../support/orders-cluster.ts";
+import { START_MS } from "../integration/support/orders-cluster.ts";
 
 const DISK_MIB = 48;
 const FULL = "c3";
@@ -73,14 +73,13 @@ export function diskSuite(shared: () => TestCluster): { release(): void } {
   describe.skipIf(!able)("a full disk (needs root and loop devices)", () => {
     beforeAll(async () => {
       cluster = shared();
-      await cluster.down();
-      disk = new SmallDisk();
-      const store = join(cluster.dataDir, FULL);
-      cpSync(store, disk.path, { recursive: true });
-      rmSync(store, { recursive: true });
-      symlinkSync(disk.path, store);
-      await cluster.up();
-      await cluster.steady();
+      await cluster.without(FULL, () => {
+        disk = new SmallDisk();
+        const store = join(cluster.dataDir, FULL);
+        cpSync(store, disk.path, { recursive: true });
+        rmSync(store, { recursive: true });
+        symlinkSync(disk.path, store);
+      });
     }, START_MS);
 
     it("ends only the coordinator that can't write, which comes back when there is space", async () => {
