@@ -23,11 +23,13 @@ const LONGEST = [
   "members",
   "orders",
   "cluster",
+  "outages",
   "effects",
   "client-transports",
   "bad-input",
   "path",
   "stored-data",
+  "examples",
 ];
 
 /** Starts the longest files first. Otherwise one of them might run alone at the end. */
@@ -48,8 +50,14 @@ const timeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
 const env = option === undefined ? {} : { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() };
 
-/** Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. */
-const experimental = { viteModuleRunner: false };
+/**
+ * Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. No test replaces a module, so
+ * vitest's own loader is not needed either.
+ */
+const experimental = { viteModuleRunner: false, nodeLoader: false };
+
+/** Fewer garbage collections in processes that run hundreds of files. */
+const LARGE_HEAP = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--initial-old-space-size=700"];
 
 export default defineConfig({
   test: {
@@ -64,7 +72,9 @@ export default defineConfig({
             experimental,
             include: ALL,
             exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
-            maxWorkers: 3,
+            // Each further one would load and optimize the same code again. `scripts/test` runs the tarballs beside them.
+            maxWorkers: 2,
+            execArgv: LARGE_HEAP,
             sequence: { groupOrder: 0 },
           },
           // Loads each module once per worker instead of once per file, which saves a third of the time. So tests must restore every global that they change.
