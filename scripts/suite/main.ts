@@ -1,11 +1,11 @@
 /**
- * Runs the parts of scripts/test one after another, even if some fail, and ends with a line that says how many checks passed. `scripts/test
+ * Runs the parts of scripts/test, all of them even if some fail, and ends with a line that says how many checks passed. `scripts/test
  * lint types` runs only those two.
  */
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { marked, strike } from "@triad/testkit";
-import { type Part, type PartResult, startBeside, timed } from "./part.ts";
+import { type Part, type PartResult, runApart, timed } from "./part.ts";
 import { PARTS } from "./parts.ts";
 
 const EXIT_FAILED = 1;
@@ -13,7 +13,7 @@ const EXIT_USAGE = 2;
 
 const USAGE = `Usage: scripts/test [PART]…
 
-Runs the set-up, then all parts below in this order, or only the named ones. Exits with 0 if all passed, else with 1.
+Runs the set-up, then all parts below, or only the named ones. Exits with 0 if all passed, else with 1.
 
 ${PARTS.map((part) => `  ${part.name.padEnd(12)}${part.does}`).join("\n")}
 
@@ -33,18 +33,17 @@ async function runParts(parts: readonly Part[], root: string): Promise<readonly 
   const prepared = parts.map((part) => part.prepare?.(root));
   // A failure is thrown where its part waits for it, after the parts before it have said what is wrong.
   void Promise.allSettled(prepared);
-  const beside = new Map<Part, () => Promise<PartResult>>();
+  const beside = parts.some(({ name }) => name === "tests") ? parts.filter((part) => part.besideTests) : [];
+  const besideEnded = (async () => {
+    for (const part of beside) results.push(await runApart(part));
+  })();
   for (const [i, part] of parts.entries()) {
-    for (const later of parts) if (later.beside === part.name) beside.set(later, startBeside(later));
-    const started = beside.get(part);
-    if (started !== undefined) {
-      results.push(await started());
-      continue;
-    }
+    if (beside.includes(part)) continue;
     await prepared[i];
     const reason = part.leftOut?.(root);
     process.stdout.write(`\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`);
     if (reason === undefined) results.push(await timed(part, root));
+    if (part.name === "tests") await besideEnded;
   }
   return results;
 }

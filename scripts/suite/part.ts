@@ -28,8 +28,8 @@ export interface Part {
   readonly prepare?: (root: string) => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
-  /** If the earlier part of this name runs too, both run at the same time, and this one's output follows. */
-  readonly beside?: string;
+  /** If the part `tests` runs too, these parts run beside it and the parts before it, one after another. They use the processor time that tests leave. */
+  readonly besideTests?: true;
   /** The part runs only if it is named. */
   readonly onRequest?: true;
   /** Why the part is skipped on this machine; undefined if it runs. */
@@ -74,26 +74,22 @@ export function reconcile(counted: Counts, exitCode: number | null): Counts {
   return failedAtAll && counted.failed === 0 ? { passed: counted.passed, failed: 1 } : counted;
 }
 
-/** Starts a part in its own process. The returned function waits for it and prints its output. */
-export function startBeside({ name }: Part): () => Promise<PartResult> {
+/** Runs a part in its own process, and prints its output in one piece when it has ended. */
+export function runApart({ name }: Part): Promise<PartResult> {
   const start = performance.now();
   const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), name], { stdio: ["ignore", "pipe", "pipe"] });
   let said = "";
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text: string) => (said += text));
-  const ended = new Promise<PartResult>((resolve) => {
+  return new Promise((resolve) => {
     child.once("error", (error) => (said += `${name}: ${error.message}\n`));
     child.once("close", (exitCode) => {
+      process.stdout.write(said);
       // The last line that main.ts prints.
       const [, passed = 0, failed = 0] = /(\d+) passed, (\d+) failed\n$/.exec(said) ?? [];
       const counts = reconcile({ passed: Number(passed), failed: Number(failed) }, exitCode);
       resolve({ name, ...counts, seconds: (performance.now() - start) / 1000 });
     });
   });
-  return async () => {
-    const result = await ended;
-    process.stdout.write(said);
-    return result;
-  };
 }
 
 export async function timed(part: Part, root: string): Promise<PartResult> {

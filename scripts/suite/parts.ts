@@ -1,4 +1,4 @@
-/** The parts of scripts/test in the order in which they run. Parts that fail fast come first. */
+/** The parts of scripts/test in the order in which they start. Lint and unused code come before the tests, which write files into the checkout. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { bundle, bundlesOption } from "@triad/testkit";
@@ -13,13 +13,13 @@ import { realModel, tarballs } from "./tarballs.ts";
 const lint: Part = {
   name: "lint",
   does: "biome check: format, rules, and which folder may import which",
-  beside: "types",
   run: (root) => passOrFail("biome", ["check", "--error-on-warnings"], root),
 };
 
 const types: Part = {
   name: "types",
   does: "tsc -b: every package, the tests and the teams",
+  besideTests: true,
   // Each further checker repeats much of the work. With one, and fewer garbage collections, it takes as long on two cores, but leaves one of them free.
   run: (root) => passOrFail("tsc", ["-b", "--checkers", "1"], root, { GOGC: "400" }),
 };
@@ -27,7 +27,6 @@ const types: Part = {
 const unused: Part = {
   name: "unused",
   does: "knip: unused files, exports and dependencies",
-  beside: "types",
   run: (root) => passOrFail("knip", ["--no-progress"], root),
 };
 
