@@ -36,6 +36,7 @@ describe("the clock", () => {
     expect(time.wallMs()).toBe(clock.now - 8 * DAY_MS);
     clock.now += 60_000;
     expect(time.wallMs()).toBe(clock.now - 8 * DAY_MS);
+    time.hear("c2", clock.now - 8 * DAY_MS);
     time.hear("c2", clock.now);
     time.hear("c3", clock.now);
     expect([time.wallMs(), changes]).toEqual([clock.now, [8 * DAY_MS, 0]]);
@@ -49,6 +50,19 @@ describe("the clock", () => {
     const { clock, time, changes } = coordinator();
     for (const [i, offset] of others.entries()) time.hear(`c${i + 2}`, clock.now + offset);
     expect([time.wallMs(), changes]).toEqual([clock.now, []]);
+  });
+
+  it("of a coordinator that stood still is not reported, although it reads old statuses first", () => {
+    const { clock, time, changes } = coordinator();
+    for (let ageMs = 10_000; ageMs >= 0; ageMs -= 250) for (const id of ["c2", "c3"]) time.hear(id, clock.now - ageMs);
+    expect([time.wallMs(), changes]).toEqual([clock.now, []]);
+  });
+
+  it("is not reported if it moves on between two readings", () => {
+    const { clock, time, changes } = coordinator();
+    clock.wallMs = () => ++clock.now;
+    for (const end = clock.now + 5_000; clock.now < end; clock.now += 250) for (const id of ["c2", "c3"]) time.hear(id, clock.now);
+    expect(changes).toEqual([]);
   });
 
   it("of a leader counts no more from the moment when it is set days ahead", () => {

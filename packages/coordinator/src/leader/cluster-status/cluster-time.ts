@@ -6,6 +6,8 @@ import type { Clock } from "../../ports.ts";
 
 /** Up to this difference, a coordinator follows its own clock. A status may arrive late by less. */
 const TOLERANCE_MS = 2_000;
+/** A difference is reported when it has lasted so long. A process that stood still first reads old statuses, which look like clocks that are behind. */
+const LASTING_MS = 1_000;
 
 export class ClusterTime {
   readonly #clock: Clock;
@@ -15,7 +17,9 @@ export class ClusterTime {
   readonly #others = new Map<string, number>();
   /** The agreed time minus this process's monotonic clock. Undefined until another coordinator was heard. */
   #middle: number | undefined;
-  #isOff = false;
+  /** Since when the own clock differs, on the monotonic clock. */
+  #offSinceMs: number | undefined;
+  #isReported = false;
 
   /** @param changed called when the own clock becomes wrong or right, with its offset */
   constructor(clock: Clock, members: () => readonly { readonly id: string }[], changed: (offsetMs: number) => void) {
@@ -32,15 +36,25 @@ export class ClusterTime {
     // Of an even number, the earlier one of the two in the middle. A clock that is behind removes nothing too early.
     const all = [own, ...this.#others.values()].toSorted((a, b) => a - b);
     this.#middle = all[Math.floor((all.length - 1) / 2)] ?? own;
-    const offsetMs = this.#clock.wallMs() - this.wallMs();
-    if (this.#isOff === (offsetMs !== 0)) return;
-    this.#isOff = offsetMs !== 0;
+    this.#report();
+  }
+
+  #report(): void {
+    const [ownMs, nowMs] = [this.#clock.wallMs(), this.#clock.monotonicMs()];
+    const offsetMs = ownMs - this.#agreed(ownMs);
+    this.#offSinceMs = offsetMs === 0 ? undefined : (this.#offSinceMs ?? nowMs);
+    const isOff = this.#offSinceMs !== undefined && nowMs - this.#offSinceMs >= LASTING_MS;
+    if (isOff === this.#isReported) return;
+    this.#isReported = isOff;
     this.#changed(offsetMs);
   }
 
   /** Compared at each call, because somebody may set this machine's clock at any time. */
   wallMs(): number {
-    const own = this.#clock.wallMs();
+    return this.#agreed(this.#clock.wallMs());
+  }
+
+  #agreed(own: number): number {
     if (this.#middle === undefined) return own;
     const agreed = Math.round(this.#middle + this.#clock.monotonicMs());
     return Math.abs(own - agreed) <= TOLERANCE_MS ? own : agreed;
