@@ -147,7 +147,11 @@ export class Metrics {
 
     this.#tasks = this.#labelled("triad_tasks_total", `Tasks that ended, by status. ${FROM_LOG}`, "status");
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
-    const rejected = this.#labelled("triad_step_rejected_total", `Negotiated steps that were refused or shortened. ${FROM_LOG}`, "reason");
+    const rejected = this.#labelled(
+      "triad_step_rejected_total",
+      `Negotiated steps that were refused or shortened. From feature level 2 on, each scrape looks only at the latest step. ${FROM_LOG}`,
+      "reason",
+    );
     this.stepRejected = new ReasonCounter(rejected, STEP_REJECTIONS);
     const dropped = this.#labelled("triad_frames_dropped_total", "Messages that were dropped, by reason.", "reason");
     this.framesDropped = new ReasonCounter(dropped, FRAME_DROPS);
