@@ -90,7 +90,7 @@ afterEach(async () => {
 });
 
 describe("triad up and triad down", () => {
-  it("report the cluster, leave no process or port behind, and continue with the same cluster at the next start", async () => {
+  it("report the cluster, leave no process or port behind, and start the same cluster again, but not with another size", async () => {
     const first = await up();
     expect(first.http).toEqual([0, 1, 2].map((i) => `http://127.0.0.1:${base + i}`));
     expect([first.pids.coordinators.length, first.pids.workers.length, first.dataDir]).toEqual([3, 2, files.dataDir]);
@@ -111,6 +111,9 @@ describe("triad up and triad down", () => {
       ["c1", "c2", "c3"],
     ]);
     expect((await down()).out).toMatch(/^no cluster is running in /);
+
+    const more = await triad(...upArgs("--coordinators", "5"));
+    expect([more.code, more.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NOT_AVAILABLE: .*has 3 coordinators, not 5/)]);
 
     const second = await up();
     expect([second.cluster, second.nats, second.http]).toEqual([first.cluster, first.nats, first.http]);
@@ -157,10 +160,12 @@ describe("triad up and triad down", () => {
     extra = { ...SMALL };
     const report = await up();
     const copy = join(folder, "copy");
+    // The supervisor replaces its files while the cluster starts, which would break the copy.
+    await eventually("the mark that all were ready once", () => files.bootstrapped);
+    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0]) process.kill(pid, "SIGSTOP");
     cpSync(files.dataDir, copy, { recursive: true });
     expect((await triad("down", "--data-dir", copy)).out).toMatch(/^no cluster is running/);
     expect(startOf(report.pids.coordinators[0] ?? 0)).toBeDefined();
-    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0]) process.kill(pid, "SIGSTOP");
     expect((await down()).code).toBe(0);
     await expectNothingLeft(report);
     // A state file from before a crash, whose pid now belongs to this test.
@@ -292,13 +297,6 @@ describe("triad up refuses", () => {
     const missing = await triad(...upArgs());
     expect([missing.code, missing.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NATS_MISSING: .*apt-get/)]);
     untouched();
-  });
-
-  it("another number of coordinators than the data directory has", async () => {
-    await up();
-    await down();
-    const ran = await triad(...upArgs("--coordinators", "5"));
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NOT_AVAILABLE: .*has 3 coordinators, not 5/)]);
   });
 
   it("to start if another `up` started the cluster while this one was checking its team", async () => {
