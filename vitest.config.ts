@@ -15,29 +15,26 @@ const EXPERIMENTS = ["research/experiments/test/**/*.test.ts", "research/solver/
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
-/** The longest of these files, the longest first. */
-const LONGEST = [
-  "large",
-  "dashboard",
-  "upgrade",
-  "members",
-  "orders",
-  "cluster",
-  "outages",
-  "effects",
-  "client-transports",
-  "bad-input",
-  "path",
-  "stored-data",
-  "examples",
+/**
+ * The files that start first. Among those with clusters, long ones come first, or one of them might run alone at the end. Files that keep the processors busy
+ * alternate with files that mostly wait.
+ */
+const ORDER = [
+  // These have no cluster, and wait much. At the beginning, the types and the tarballs use the time that they leave.
+  ...["dev", "start", "submit", "doctor", "supervisor", "check-team", "source-watch", "raw-http", "agent-worker/test/main"],
+  ...["large", "upgrade", "dashboard"],
+  ...["members", "orders", "cli/test/cluster"],
+  ...["cluster", "effects", "worker", "dashboard-states"],
+  ...["bad-input", "examples", "dashboard-questions", "access"],
+  ...["stored-data", "client-transports", "outages", "people"],
+  ...["path", "busy", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "doors"],
 ];
 
-/** Starts the longest files first. Otherwise one of them might run alone at the end. */
-class LongestFirst extends BaseSequencer {
+class InOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const place = ({ moduleId }: TestSpecification): number => {
-      const found = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-      return found < 0 ? LONGEST.length : found;
+      const found = ORDER.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
+      return found < 0 ? ORDER.length : found;
     };
     return (await super.sort(files)).toSorted((a, b) => place(a) - place(b));
   }
@@ -61,7 +58,7 @@ const LARGE_HEAP = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--i
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: InOrder },
     projects: [
       {
         test: {
