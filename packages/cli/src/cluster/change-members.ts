@@ -20,7 +20,7 @@ const POLL_MS = 200;
 const START_MS_MAX = 60_000;
 /** A process that died this often in a row will not recover by waiting. */
 const HOPELESS_DEATHS = 5;
-/** Time for the supervisor to end the process of a removed coordinator. */
+/** Time for the supervisor to end the process of a removed coordinator, or to note a new one. */
 const END_MS_MAX = 20_000;
 
 export class ManagedMembers {
@@ -40,6 +40,7 @@ export class ManagedMembers {
     signal(this.running().supervisor, "SIGHUP");
     try {
       const view = await this.joined(joiner, say);
+      await this.listed(joiner.id);
       endJoiner(this.files, joiner.id);
       return { id: joiner.id, view };
     } catch (error) {
@@ -95,9 +96,8 @@ export class ManagedMembers {
       const member = view?.coordinators.find((one) => one.id === id);
       if (view !== undefined && member?.role === "voter") {
         const hasLeft = replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
-        if (hasLeft && this.isListed(id) && (replaces === undefined || this.child(replaces) === undefined)) return view;
-        if (replaces === undefined) say(`${id} votes now`);
-        else say(hasLeft ? `${replaces} has left the cluster and is stopping` : `${id} votes now; ${replaces} is leaving`);
+        if (hasLeft && (replaces === undefined || this.child(replaces) === undefined)) return view;
+        say(hasLeft ? `${replaces} has left the cluster and is stopping` : `${id} votes now; ${replaces} is leaving`);
       } else {
         this.assertHopeful(id, member === undefined && performance.now() - startedAt > START_MS_MAX);
         say(member?.catchUp === undefined ? `${id} is starting` : describe(id, member.catchUp));
@@ -138,8 +138,17 @@ export class ManagedMembers {
   }
 
   /** The supervisor writes the members to cluster.json a moment later. Without a new voter, the next `up` may find no majority. */
-  private isListed(id: string): boolean {
-    return this.files.readIdentity()?.coordinators.some((one) => one.id === id) === true;
+  private async listed(id: string): Promise<void> {
+    const until = performance.now() + END_MS_MAX;
+    while (!this.files.readIdentity()?.coordinators.some((one) => one.id === id)) {
+      this.running();
+      if (performance.now() > until)
+        throw new TriadError(
+          "TRIAD_MEMBERS_CHANGING",
+          `${id} votes, but ${this.files.clusterFile} does not list it yet; don't stop the cluster until it does (log: ${this.files.logFile("supervisor")})`,
+        );
+      await pause(POLL_MS);
+    }
   }
 
   private child(id: string): ChildState | undefined {
