@@ -115,6 +115,10 @@ describe("triad init", () => {
       files: { "yarn.lock": "" },
       test: "yarn test",
     });
+    const installs = [process.version, "v20.20.2"].map(
+      (node) => packageManagerOf(`yarn/1.22.22 npm/? node/${node} linux x64`, git).install,
+    );
+    expect(installs).toEqual(["yarn install", "YARN_IGNORE_ENGINES=true yarn install"]);
     expect(packageManagerOf("npm/11.19.1 node/v26.10.0 linux x64", git)).toMatchObject({ files: {}, run: "npx" });
   });
 

@@ -20,6 +20,9 @@ export function packageManagerOf(agent: string, triad: string): PackageManager {
   const [, name = "npm"] = /^(pnpm|yarn)\//.exec(agent) ?? [];
   if (name === "npm") return { files: {}, install: "npm install", test: "npm test", run: "npx" };
   const commands = { install: `${name} install`, test: `${name} test`, run: name };
+  // Yarn 1 refuses an old Node, for which the `triad` command brings its own. Unlike the flag, the variable also reaches the build of a git dependency.
+  if (agent.startsWith("yarn/1.") && !agent.includes(` node/${process.version} `))
+    commands.install = "YARN_IGNORE_ENGINES=true yarn install";
   // Without its own lockfile, yarn takes the folder for a part of a project around it.
   if (name === "yarn") return { ...commands, files: { "yarn.lock": "" } };
   // pnpm runs only the install scripts that the project allows, and fails if it does not decide about one.
