@@ -58,6 +58,16 @@ describe("the clock", () => {
     expect([time.wallMs(), changes]).toEqual([clock.now, []]);
   });
 
+  it("is reported when it has differed for a second", () => {
+    const { clock, time, changes } = coordinator();
+    const reportedAfter = (ms: number): number => {
+      clock.now += ms;
+      time.hear("c2", clock.now - DAY_MS);
+      return changes.length;
+    };
+    expect([0, 999, 1, 250].map(reportedAfter)).toEqual([0, 0, 1, 1]);
+  });
+
   it("is not reported if it moves on between two readings", () => {
     const { clock, time, changes } = coordinator();
     clock.wallMs = () => ++clock.now;

@@ -69,7 +69,7 @@ export class Metrics {
   );
   readonly clockOffset: Gauge = this.#gauge(
     "triad_clock_offset_seconds",
-    "How far this machine's clock is ahead of the time that most coordinators agree on. 0 if they differ by less than 2 seconds.",
+    "How far this machine's clock is ahead of the time that most coordinators agree on. 0 if they differ by less than 2 seconds, or only for a moment.",
   );
   readonly fencedWrites: Counter = this.#counter(
     "triad_fenced_writes_total",
@@ -149,7 +149,7 @@ export class Metrics {
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
     const rejected = this.#labelled(
       "triad_step_rejected_total",
-      `Negotiated steps that were refused or shortened. From feature level 2 on, each scrape looks only at the latest step. ${FROM_LOG}`,
+      "Negotiated steps that were refused or shortened. From feature level 2 on, this is a sample: each scrape looks only at the latest step. Take the maximum over coordinators, not the sum.",
       "reason",
     );
     this.stepRejected = new ReasonCounter(rejected, STEP_REJECTIONS);
