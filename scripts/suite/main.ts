@@ -30,21 +30,25 @@ function chosenParts(args: readonly string[]): readonly Part[] | string {
 
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {
   const results: PartResult[] = [];
-  const prepared = parts.map((part) => part.prepare?.(root));
-  // A failure is thrown where its part waits for it, after the parts before it have said what is wrong.
-  void Promise.allSettled(prepared);
-  const beside = parts.some(({ name }) => name === "tests") ? parts.filter((part) => part.besideTests) : [];
-  const besideEnded = (async () => {
-    for (const part of beside) results.push(await runApart(part));
+  const prepared = new Map(parts.map((part) => [part, part.prepare?.(root)]));
+  // A failure is thrown where its part waits for it.
+  void Promise.allSettled(prepared.values());
+  const runHere = async (some: readonly Part[]): Promise<void> => {
+    for (const part of some) {
+      await prepared.get(part);
+      const reason = part.leftOut?.(root);
+      process.stdout.write(`\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`);
+      if (reason === undefined) results.push(await timed(part, root));
+    }
+  };
+  const usual = parts.filter((part) => !part.onRequest);
+  const background = usual.every((part) => part.inBackground) ? [] : usual.filter((part) => part.inBackground);
+  const backgroundEnded = (async () => {
+    for (const part of background) results.push(await runApart(part));
   })();
-  for (const [i, part] of parts.entries()) {
-    if (beside.includes(part)) continue;
-    await prepared[i];
-    const reason = part.leftOut?.(root);
-    process.stdout.write(`\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`);
-    if (reason === undefined) results.push(await timed(part, root));
-    if (part.name === "tests") await besideEnded;
-  }
+  // Also after a failure: the types may say what is wrong.
+  await runHere(usual.filter((part) => !background.includes(part))).finally(() => backgroundEnded);
+  await runHere(parts.filter((part) => part.onRequest));
   return results;
 }
 

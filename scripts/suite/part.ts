@@ -28,8 +28,8 @@ export interface Part {
   readonly prepare?: (root: string) => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
-  /** If the part `tests` runs too, these parts run beside it and the parts before it, one after another. They use the processor time that tests leave. */
-  readonly besideTests?: true;
+  /** The part runs beside the others, and uses the processor time that they leave. Only one such part runs at a time. */
+  readonly inBackground?: true;
   /** The part runs only if it is named. */
   readonly onRequest?: true;
   /** Why the part is skipped on this machine; undefined if it runs. */

@@ -1,4 +1,4 @@
-/** The parts of scripts/test in the order in which they start. Lint and unused code come before the tests, which write files into the checkout. */
+/** The parts of scripts/test. Lint and unused code come before the tests, which write files into the checkout. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { bundle, bundlesOption } from "@triad/testkit";
@@ -19,7 +19,7 @@ const lint: Part = {
 const types: Part = {
   name: "types",
   does: "tsc -b: every package, the tests and the teams",
-  besideTests: true,
+  inBackground: true,
   // Each further checker repeats much of the work. With one, and fewer garbage collections, it takes as long on two cores, but leaves one of them free.
   run: (root) => passOrFail("tsc", ["-b", "--checkers", "1"], root, { GOGC: "400" }),
 };
