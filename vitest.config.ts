@@ -20,8 +20,9 @@ const MUTANTS = ["**/test/**/mutants.test.ts"];
  * alternate with files that mostly wait.
  */
 const ORDER = [
-  // These have no cluster, and wait much. At the beginning, the types and the tarballs use the time that they leave.
+  // The project `cores`. These files wait much, and at the beginning the types and the tarballs use that time.
   ...["dev", "start", "submit", "doctor", "supervisor", "check-team", "source-watch", "raw-http", "agent-worker/test/main"],
+  // The project `processes`.
   ...["large", "upgrade", "dashboard"],
   ...["members", "orders", "cli/test/cluster"],
   ...["cluster", "effects", "worker", "dashboard-states"],

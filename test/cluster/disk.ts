@@ -7,7 +7,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symli
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, type TestCluster } from "@triad/testkit";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { START_MS } from "../integration/support/orders-cluster.ts";
 
 const DISK_MIB = 48;
@@ -85,6 +85,7 @@ export function diskSuite(shared: () => TestCluster): { release(): void } {
     it("ends only the coordinator that can't write, which comes back when there is space", async () => {
       const log = (): string => readFileSync(join(cluster.dataDir, "logs", `${FULL}.log`), "utf8");
       const ballast = join(cluster.dataDir, FULL, "ballast");
+      onTestFinished(() => rmSync(ballast, { force: true }));
       await load();
       fill(ballast);
       await eventually(

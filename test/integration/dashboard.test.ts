@@ -262,12 +262,18 @@ describe("the page of three coordinators", () => {
     cluster.followMembers();
   }, START_MS);
 
-  it("shows the state of the cluster", async () => {
+  it("shows the state of the cluster, and is accessible and fits in every look", async () => {
     await using one = await open("#/");
     const { page } = one;
     await page.getByText(/3 of 3 coordinators, leader c\d in term \d+, 2 workers/).waitFor();
     for (const name of ["c1", "c2", "c3", "w1", "w2"]) await page.getByRole("heading", { name, exact: true }).waitFor();
     await page.getByText(/live, from c1/).waitFor();
+    for (const look of LOOKS) {
+      await page.setViewportSize(look);
+      await page.emulateMedia({ colorScheme: look.scheme });
+      await eventually(`the page fits ${look.width} pixels`, async () => (await overflow(page)) <= 0);
+      expect(await violations(page, look)).toEqual([]);
+    }
     expect(one.mistakes).toEqual([]);
   });
 

@@ -358,7 +358,7 @@ describe("a worker that shuts down", () => {
     await cluster.steady();
   });
 
-  it("was started separately with only the address of nats-server, finishes its steps after SIGTERM, and is shown as down as soon as its process has ended", async () => {
+  it("finishes its steps after SIGTERM, and is shown as down as soon as its process has ended", async () => {
     using ledger = new Ledger();
     const flags = ["--id", "guest", "--nats", cluster.info.nats, "--team", teamFile("all-orders"), "--threads", "1", "--log-level", "warn"];
     const process = cluster.cli(["worker", ...flags]);

@@ -162,10 +162,12 @@ describe("triad up and triad down", () => {
     const copy = join(folder, "copy");
     // The supervisor replaces its files while the cluster starts, which would break the copy.
     await eventually("the mark that all were ready once", () => files.bootstrapped);
-    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0]) process.kill(pid, "SIGSTOP");
+    process.kill(report.pids.supervisor, "SIGSTOP");
     cpSync(files.dataDir, copy, { recursive: true });
+    process.kill(report.pids.supervisor, "SIGCONT");
     expect((await triad("down", "--data-dir", copy)).out).toMatch(/^no cluster is running/);
     expect(startOf(report.pids.coordinators[0] ?? 0)).toBeDefined();
+    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0]) process.kill(pid, "SIGSTOP");
     expect((await down()).code).toBe(0);
     await expectNothingLeft(report);
     // A state file from before a crash, whose pid now belongs to this test.

@@ -274,7 +274,7 @@ export class TestCluster implements AsyncDisposable {
   async without(id: string, work: () => void | Promise<void>): Promise<void> {
     const pid = (await this.steady()).coordinators.find((one) => one.id === id)?.pid ?? 0;
     const { supervisor } = this.info.pids;
-    strike(supervisor, "SIGSTOP");
+    if (!strike(supervisor, "SIGSTOP")) throw new Error("the supervisor is gone");
     try {
       if (!strike(pid, "SIGTERM")) throw new Error(`there is no coordinator ${id}`);
       await eventually(`${id} has ended`, () => !isAlive(pid));

@@ -2,7 +2,7 @@
  * Tests coordinators that join and leave under load: one with an emptied folder is replaced, a leader too, and the cluster grows and shrinks. A process that
  * dies during a change must not affect the result. Logs are kept very small, so that a new coordinator gets a snapshot.
  */
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, isAlive, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -125,7 +125,11 @@ export function changesSuite(shared: () => TestCluster): void {
       "remains after `down` and `up`, with the coordinators' new addresses",
       async () => {
         const before = await ids();
-        await cluster.down();
+        expect((await cluster.down()).code).toBe(0);
+        // An operator moves a folder, and leaves a link.
+        const [folder, moved] = [join(cluster.dataDir, before[0] ?? ""), join(cluster.folder, "moved")];
+        renameSync(folder, moved);
+        symlinkSync(moved, folder);
         await cluster.up();
         const view = await cluster.steady();
         expect(view.coordinators.map(({ id }) => id)).toEqual(before);

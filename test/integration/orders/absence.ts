@@ -1,8 +1,8 @@
 /** Tests missing parts: workers, or a majority. Accepted tasks wait and then complete; what can't be accepted is refused in time. */
 import { request } from "node:http";
-import { askOnce, errorOf, type TestCluster } from "@triad/testkit";
+import { askOnce, errorOf, strike, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Orders, START_MS } from "../support/orders-cluster.ts";
+import { Orders, START_MS, teamFile } from "../support/orders-cluster.ts";
 
 export function absenceSuite(shared: () => TestCluster): void {
   /** How long a coordinator looks for a leader, and the margin for a busy machine. */
@@ -23,6 +23,27 @@ export function absenceSuite(shared: () => TestCluster): void {
   const up = async (): Promise<readonly string[]> => (await orders.workers()).filter(({ state }) => state === "up").map(({ id }) => id);
 
   describe("a cluster with missing workers or coordinators", () => {
+    it("loses no task when a worker is killed, and does not count that as an attempt", async () => {
+      const running = await Promise.all(Array.from({ length: 12 }, () => orders.submit("walking", { hops: 6, waitMs: 150 })));
+      await cluster.killWorker();
+      for (const { task } of running) {
+        const ended = await cluster.outcome(task);
+        expect(ended).toMatchObject({ status: "completed", facts: { walked: 6, missing: [] } });
+        expect(ended.steps?.map(({ n, attempt }) => [n, attempt])).toEqual([1, 2, 3, 4, 5, 6].map((n) => [n, 1]));
+      }
+    });
+
+    it("gives steps to a worker that was started separately with only the address of nats-server", async () => {
+      await scale(0);
+      const { task } = await orders.submit("voting");
+      const flags = ["--nats", cluster.info.nats, "--team", teamFile("orders"), "--threads", "1", "--log-level", "error"];
+      const joined = cluster.cli(["worker", "--id", "w-elsewhere", ...flags]);
+      expect((await cluster.outcome(task)).steps?.[0]?.worker).toBe("w-elsewhere");
+      const pid = (await orders.workers()).find(({ id }) => id === "w-elsewhere")?.pid ?? 0;
+      expect(strike(pid, "SIGTERM")).toBe(true);
+      expect((await joined).code).toBe(0);
+    });
+
     it("accepts tasks without a worker, and runs them as soon as one is up", async () => {
       await scale(0);
       expect(await up()).toEqual([]);

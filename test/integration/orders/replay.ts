@@ -77,7 +77,8 @@ export function replaySuite(shared: () => TestCluster): void {
     it("loses no task, step or fact, and uses no second attempt", () => {
       expect(told.map(({ status }) => status)).toEqual([...Array.from({ length: TASKS + 1 }, () => "completed"), "failed"]);
       expect(verified).toEqual(told.map(() => true));
-      for (const { steps = [], facts, output } of told.slice(0, TASKS)) {
+      for (const { steps = [], facts, output, error } of told.slice(0, TASKS)) {
+        expect(error).toBeUndefined();
         expect(steps.map(({ n, attempt }) => [n, attempt])).toEqual(Array.from({ length: HOPS }, (_, i) => [i + 1, 1]));
         for (let i = 1; i < HOPS; i++) expect(steps[i]?.agent).not.toBe(steps[i - 1]?.agent);
         const marks = Object.fromEntries(steps.map(({ agent }, i) => [`mark-${i}`, `${agent} was here`]));

@@ -4,7 +4,7 @@
  */
 import { limits } from "@triad/protocol";
 import { eventually, type NatsServer, strike, type TestCluster } from "@triad/testkit";
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it, onTestFailed } from "vitest";
 import { Ledger } from "../support/ledger.ts";
 import { Orders } from "../support/orders-cluster.ts";
 import { readEvents } from "../support/task-events.ts";
@@ -82,6 +82,7 @@ export function runningStepsSuite(shared: () => OutageTests): void {
   it("that was committed but not dispatched by a killed leader is dispatched once by the next one", async () => {
     using ledger = new Ledger();
     const before = registrations();
+    onTestFailed(() => reload(configOf()));
     // From now on no message reaches a worker, as if the leader had died just before sending.
     await reload(configOf({ publish: '{ allow = ">", deny = "triad.*.worker.*.inbox" }' }));
     const { task } = await orders.submit("waiting", { waitMs: 200, ledger: ledger.file });

@@ -31,6 +31,8 @@ export class Installation implements Disposable {
   readonly #packages: string = join(this.folder, "packages");
   /** Makes the release's processes load its bundles. It lies outside of the packages, because it must exist while either version is installed. */
   readonly #hook: string = join(this.folder, "hook.mjs");
+  /** Compiled code is kept by path, so it would fill the checkout's cache with each run. */
+  readonly #compiled: string = join(this.folder, "compiled");
   #version: Version = "released";
 
   /** @param release the commit of the released version */
@@ -51,12 +53,16 @@ export class Installation implements Disposable {
 
   /** Bundles the release, which is installed first. */
   async prepare(): Promise<void> {
-    cpSync(await bundle(this.#packages, process.env), this.#hook);
+    if (this.#version !== "released") throw new Error("this would replace the bundles of the checkout");
+    cpSync(await bundle(this.#packages, { ...process.env, NODE_COMPILE_CACHE: this.#compiled }), this.#hook);
   }
 
   /** For processes of this installation. */
   get env(): Readonly<Record<string, string>> {
-    return { NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${pathToFileURL(this.#hook).href}` };
+    return {
+      NODE_COMPILE_CACHE: this.#compiled,
+      NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${pathToFileURL(this.#hook).href}`,
+    };
   }
 
   /** The entry file of the installed version. */

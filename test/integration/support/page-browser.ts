@@ -41,7 +41,7 @@ export async function startBrowser(): Promise<Browser> {
 /** Timeout for content to appear, long enough for a busy machine. */
 const WAIT_MS = 90_000;
 
-/** Opens a new tab, without the cookies and the storage of earlier ones. */
+/** Opens a new tab. All cookies and the local storage of its origin are deleted first, so only one tab should be open at a time. */
 export async function openPage(browser: Browser, url: string, { width, height, scheme }: Look = WIDE): Promise<WatchedPage> {
   const [context] = browser.contexts();
   if (context === undefined) throw new Error("the browser must come from startBrowser");
