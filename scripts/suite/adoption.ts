@@ -74,7 +74,8 @@ async function useApp(outside: OutsideProject, project: string, checks: Checks):
   if (!isBuilt) return;
   const dev = ["npx", "triad", "dev", "team.ts", "--http", String(port)];
   const stops = [
-    outside.start("/usr/bin/env", [`TRIAD_HTTP_ORIGINS=${web}`, ...dev], project),
+    // npx does not pass a signal on to the command that it runs.
+    outside.start("/usr/bin/env", [`TRIAD_HTTP_ORIGINS=${web}`, ...dev], project, { withChildren: true }),
     outside.start(process.execPath, [next, "start", "--hostname", "127.0.0.1", "--port", String(port + 1)], project),
   ];
   try {

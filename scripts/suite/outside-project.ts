@@ -53,11 +53,12 @@ export class OutsideProject implements Disposable {
   }
 
   /** Starts a long-running command. The returned function stops it and resolves with its exit code, or null if it had to be killed. */
-  start(command: string, args: readonly string[], cwd: string): () => Promise<number | null> {
-    const child = spawn(command, args, { cwd, env: this.#env, stdio: "ignore" });
+  start(command: string, args: readonly string[], cwd: string, { withChildren = false } = {}): () => Promise<number | null> {
+    const child = spawn(command, args, { cwd, env: this.#env, stdio: "ignore", detached: withChildren });
     const ended = new Promise<number | null>((resolve) => child.once("error", () => resolve(null)).once("exit", (code) => resolve(code)));
     return () => {
-      child.kill("SIGTERM");
+      if (withChildren && child.pid !== undefined) killGroup(child.pid, "SIGTERM");
+      else child.kill("SIGTERM");
       const late = setTimeout(() => child.kill("SIGKILL"), STEP_MS);
       return ended.finally(() => clearTimeout(late));
     };
@@ -68,9 +69,9 @@ export class OutsideProject implements Disposable {
   }
 }
 
-function killGroup(leader: number): void {
+function killGroup(leader: number, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
-    process.kill(-leader, "SIGKILL");
+    process.kill(-leader, signal);
   } catch (error) {
     // All processes ended just as the timer fired.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
