@@ -46,7 +46,7 @@ async function runParts(parts: readonly Part[], root: string): Promise<readonly 
   const backgroundEnded = (async () => {
     for (const part of background) results.push(await runApart(part));
   })();
-  // Also after a failure: the types may say what is wrong.
+  // Waits for the background after a failure too, because the type check may say what is wrong.
   await runHere(usual.filter((part) => !background.includes(part))).finally(() => backgroundEnded);
   await runHere(parts.filter((part) => part.onRequest));
   return results;

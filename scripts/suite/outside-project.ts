@@ -52,7 +52,10 @@ export class OutsideProject implements Disposable {
     });
   }
 
-  /** Starts a long-running command. The returned function stops it and resolves with its exit code, or null if it had to be killed. */
+  /**
+   * Starts a long-running command. The returned function stops it and resolves with its exit code, or null if it had to be killed. With `withChildren`, the
+   * command's children get SIGTERM too.
+   */
   start(command: string, args: readonly string[], cwd: string, { withChildren = false } = {}): () => Promise<number | null> {
     const child = spawn(command, args, { cwd, env: this.#env, stdio: "ignore", detached: withChildren });
     const ended = new Promise<number | null>((resolve) => child.once("error", () => resolve(null)).once("exit", (code) => resolve(code)));

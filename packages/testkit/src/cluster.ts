@@ -270,7 +270,7 @@ export class TestCluster implements AsyncDisposable {
     strike(pid, "SIGCONT");
   }
 
-  /** Stops one coordinator in order, runs `work`, and waits until it is back. The supervisor is suspended meanwhile, because it would start it again. */
+  /** Stops one coordinator with SIGTERM, runs `work`, and waits until it is back. The supervisor is suspended meanwhile, so it can't restart it early. */
   async without(id: string, work: () => void | Promise<void>): Promise<void> {
     const pid = (await this.steady()).coordinators.find((one) => one.id === id)?.pid ?? 0;
     const { supervisor } = this.info.pids;
