@@ -19,8 +19,9 @@ const COORDINATORS = ["c1", "c2", "c3"];
 const RELEASES = {
   ebfefac: { level: 0, refusal: "was written in format 4" },
   b9559bf: { level: 1, refusal: "only supports levels up to 1" },
+  "833c77cc": { level: 2, refusal: "only supports levels up to 2" },
 } as const;
-const release = (process.env["TRIAD_TEST_RELEASE"] ?? "b9559bf") as keyof typeof RELEASES;
+const release = (process.env["TRIAD_TEST_RELEASE"] ?? "833c77cc") as keyof typeof RELEASES;
 const { level: LEVEL, refusal } = RELEASES[release];
 
 let installation: Installation;

@@ -7,10 +7,10 @@
  * packages/protocol/src/feature-level.ts and add the level to src/rules/released/rules.ts. See docs/internals/decisions/0036.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { build, type Plugin } from "esbuild";
+import { build, type Plugin, transform } from "esbuild";
 
 /** Where a release has its rules. The first two had them in another folder. */
 const STATES = ["packages/coordinator/src/rules/state", "packages/coordinator/src/core/state"];
@@ -29,6 +29,9 @@ export const rules = {
   isCheckpointDue,
 };
 `;
+
+/** A constant at the top level of a file, as esbuild prints it: up to the next line that begins a statement. */
+const CONSTANT = /^((?:export )?const \w+ = )([\s\S]*?);(?=\n(?![\s})\]]))/gm;
 
 const [level, commit] = process.argv.slice(2);
 if (level === undefined || !/^\d+$/.test(level) || commit === undefined) {
@@ -86,10 +89,18 @@ async function bundle(source: string, frozen: string): Promise<string> {
 function onlyWhatIsUsed(source: string): Plugin {
   return {
     name: "only-what-is-used",
-    setup({ onResolve }) {
+    setup({ onLoad, onResolve }) {
+      onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+        const text = readFileSync(path, "utf8");
+        if (!text.includes('from "zod"')) return undefined;
+        // A call that builds a schema looks like a side effect. So each constant of such a file is marked as pure.
+        const { code } = await transform(text, { loader: "ts" });
+        return { contents: code.replace(CONSTANT, "$1/* @__PURE__ */ (() => ($2))();"), loader: "js" };
+      });
       onResolve({ filter: /.*/ }, ({ kind, path, importer }) => {
         if (kind === "entry-point") return undefined;
-        if (path === "@triad/protocol") return { path: join(source, "packages/protocol/src/index.ts"), sideEffects: false };
+        const part = /^@triad\/protocol(\/.+)?$/.exec(path);
+        if (part !== null) return { path: join(source, "packages/protocol/src", part[1] ?? "", "index.ts"), sideEffects: false };
         if (path.startsWith(".")) return { path: resolve(dirname(importer), path), sideEffects: false };
         return { path, external: true, sideEffects: false };
       });

@@ -45,6 +45,8 @@ export class Installation implements Disposable {
       const links = join(root, "packages", name, "node_modules");
       if (existsSync(links)) cpSync(links, join(this.#packages, name, "node_modules"), { recursive: true, verbatimSymlinks: true });
     }
+    // The archives leave out the table of words, which has 4 MB.
+    symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
     mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
     cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), { recursive: true, verbatimSymlinks: true });

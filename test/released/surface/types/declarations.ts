@@ -21,7 +21,7 @@ export interface Entry {
 }
 
 interface Manifest {
-  readonly publishConfig: { readonly exports: Readonly<Record<string, { readonly types: string }>> };
+  readonly publishConfig: { readonly exports: Readonly<Record<string, { readonly types?: string }>> };
 }
 
 export function entriesOf(checkout: string): readonly Entry[] {
@@ -30,10 +30,11 @@ export function entriesOf(checkout: string): readonly Entry[] {
     const folder = join(checkout, "packages", name);
     const manifest = [folder, checkout].map((at) => join(at, "package.json")).find((file) => existsSync(file)) ?? ""; // that of `triad` is the root's
     const { publishConfig } = JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
-    return Object.entries(publishConfig.exports).map(([path, { types }]) => ({
-      name: `${name === "triad" ? "" : "@triad/"}${name}${path.slice(1)}`,
-      file: join(folder, types.replace("/lib/triad/", "/")), // `lib` exists only in the packed package
-    }));
+    return Object.entries(publishConfig.exports).flatMap(([path, { types }]) => {
+      if (types === undefined) return []; // a data file, which has no types
+      const file = join(folder, types.replace("/lib/triad/", "/")); // `lib` exists only in the packed package
+      return [{ name: `${name === "triad" ? "" : "@triad/"}${name}${path.slice(1)}`, file }];
+    });
   });
 }
 
