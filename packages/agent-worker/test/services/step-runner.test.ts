@@ -8,7 +8,7 @@ import type { Model } from "../../src/services/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/services/ports.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
 import { SETTLE_GRACE_MS, StepRunner } from "../../src/services/steps/step-runner.ts";
-import { chainOf, dispatchOf, NO_SDK, sha256 } from "../support/make.ts";
+import { chainOf, dispatchOf, NO_SDK, sha256, until } from "../support/make.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryJournal } from "../support/memory-journal.ts";
 
@@ -285,11 +285,6 @@ describe("a step that fails", () => {
     expect(late.logged).toEqual([expect.objectContaining({ code: "TRIAD_STEP_TIMEOUT" })]);
   });
 
-  test("has the code TRIAD_NOT_AVAILABLE if it calls another agent at feature level 0, and is not retried", async () => {
-    const outcome = await outcomeOf(async (turn) => turn.finish(await turn.call("a", { input: "x" })));
-    expect(outcome).toMatchObject({ terminal: true, error: { code: "TRIAD_NOT_AVAILABLE" } });
-  });
-
   test("has the code TRIAD_AGENT_UNKNOWN if the team has no such agent, and is not retried", async () => {
     const b = bench((turn) => turn.finish());
     b.runner.run(dispatchOf(1, "nobody", ""));
@@ -442,7 +437,7 @@ describe("turn.generate", () => {
       model,
     );
     b.runner.run(dispatchOf(1, "a", "hello"));
-    await settle();
+    await until(() => b.outcomes.has(1), "the end of the step");
     expect(b.outcomes.get(1)).toMatchObject({
       kind: "finished",
       output: "answer to a: hello {}",
@@ -478,7 +473,7 @@ describe("the budget of a task", () => {
     };
     const b = bench(step, more, model);
     b.runner.run(dispatchOf(1, "a", "hello", { budgetLeftUsd }));
-    await settle();
+    await until(() => b.outcomes.has(1), "the end of the step");
     return b.outcomes.get(1);
   };
 
@@ -511,10 +506,10 @@ describe("the budget of a task", () => {
     };
     const b = bench(step, { price }, paced);
     b.runner.run(dispatchOf(1, "a", "hello", { task: "t", budgetLeftUsd: 1.5 }));
-    await settle();
+    await until(() => b.outcomes.has(1), "the end of the step");
     expect(b.outcomes.get(1)).toMatchObject({ kind: "finished", usage: { costUsd: 3 } });
     b.runner.run(dispatchOf(2, "a", "hello", { task: "t", start: 2, budgetLeftUsd: 1.5, effects: [...b.journal.entries.values()] }));
-    await settle();
+    await until(() => b.outcomes.has(2), "the end of the step");
     expect(b.outcomes.get(2)).toMatchObject({ kind: "finished", usage: { costUsd: 3 } });
     expect(calls).toBe(3);
   });

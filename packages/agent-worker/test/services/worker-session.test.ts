@@ -1,5 +1,14 @@
 /** A worker's registration, heartbeats and end, with an in-memory bus and a manual clock. */
-import { type Command, type CommandResult, encodeMessage, type Heartbeat, limits, subjectsOf, type TeamManifest } from "@triad/protocol";
+import {
+  type Command,
+  type CommandResult,
+  encodeMessage,
+  type Heartbeat,
+  limits,
+  SERVED_LEVEL_MIN,
+  subjectsOf,
+  type TeamManifest,
+} from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
 import { defineAgent, defineTeam, digestOf, manifestOf } from "../../src/index.ts";
@@ -172,6 +181,16 @@ describe("the session of a worker", () => {
     dispatch(2);
     await b.clock.advance(limits.HEARTBEAT_MS);
     expect(b.beats().at(-1)).toMatchObject({ token: 7, echoNo: 2, fences: [2_000] });
+  });
+
+  test("W4: ends without running a step of a cluster below the served levels", async () => {
+    const b = bench(accepting(7));
+    b.session.start();
+    await b.clock.advance(0);
+    b.bus.deliver(subjects.inbox("w1"), { kind: "dispatch", ...header, items: [itemOf(1, "a", "", { level: SERVED_LEVEL_MIN - 1 })] });
+    await b.clock.advance(0);
+    expect(b.end()).toMatchObject({ kind: "failed", error: { code: "TRIAD_LEVEL_TOO_LOW" } });
+    expect(b.pool.fences).toEqual([]);
   });
 
   test("ignores a drain before its registration, which is for its predecessor, and obeys one after it", async () => {

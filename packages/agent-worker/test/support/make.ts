@@ -6,6 +6,7 @@ import {
   type DispatchItem,
   encodeDispatchBody,
   type FactsDelta,
+  FEATURE_LEVEL,
   type StoredBody,
   type TranscriptEvent,
 } from "@triad/protocol";
@@ -34,6 +35,7 @@ export function dispatchOf(fence: number, agent: string, input: string, more: Pa
     root: "",
     context: new Uint8Array(0),
     ensemble: false,
+    level: FEATURE_LEVEL,
     ...more,
   };
 }

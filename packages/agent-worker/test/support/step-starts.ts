@@ -1,5 +1,5 @@
-/** Starts a step again and again with the same journal at feature level 1, as after lost workers, failed attempts and answers. */
-import { type Dispatch, FEATURE_LEVEL, type StoredBody } from "@triad/protocol";
+/** Starts a step again and again with the same journal, as after lost workers, failed attempts and answers. */
+import type { Dispatch, StoredBody } from "@triad/protocol";
 import pino from "pino";
 import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
 import { watchTransientValues } from "../../src/services/effects/transient-values.ts";
@@ -71,7 +71,7 @@ export class StepStarts {
     );
     this.journal.begin(fence, attempt);
     const { effects, openEffects } = this.journal;
-    runner.run(dispatchOf(fence, "a", "in", { task: "t", attempt, start: fence, level: FEATURE_LEVEL, effects, openEffects, ...more }));
+    runner.run(dispatchOf(fence, "a", "in", { task: "t", attempt, start: fence, effects, openEffects, ...more }));
     return { outcome: ended.promise, abort: () => runner.abort(fence) };
   }
 

@@ -4,9 +4,12 @@
  * - W1: Registration is repeated for ever. Only a refusal that another try can't change ends the process.
  * - W2: A heartbeat describes the present: the steps that are held, and the highest dispatch number of the highest term.
  * - W3: When the token is dead, all running steps are ended before the worker registers again, because they belong to other workers now.
+ * - W4: A step of a cluster below the served feature levels is never run. The worker ends, and the step goes to another one.
  */
 import {
   type CommandResult,
+  type DispatchItem,
+  decodeDispatchBody,
   FEATURE_LEVEL,
   type Heartbeat,
   type InboxMessage,
@@ -14,6 +17,7 @@ import {
   limits,
   type Message,
   pause,
+  SERVED_LEVEL_MIN,
   type Subjects,
   subjectsOf,
   TriadError,
@@ -83,6 +87,7 @@ export class WorkerSession {
   private beatIsDue = false;
   private closed = false;
   private draining = false;
+  private isServed = false;
 
   constructor(options: WorkerSessionOptions) {
     this.options = options;
@@ -219,7 +224,7 @@ export class WorkerSession {
           this.heardNumber(message.term, item.no);
           // Before its first registration this process holds nothing. The dispatch was meant for an earlier process with the same id, and is void. If it was
           // meant for this one, and only the answer to the registration is late, the next heartbeat shows that it is missing, and the leader sends it again.
-          if (this.lastToken > 0) pool.deliver(item);
+          if (this.lastToken > 0 && this.serves(item)) pool.deliver(item);
         }
         return;
       case "abort":
@@ -242,6 +247,23 @@ export class WorkerSession {
         if (!this.draining && this.lastToken > 0)
           void this.drain(Number.POSITIVE_INFINITY).then(() => this.end.resolve({ kind: "drained" }));
     }
+  }
+
+  /** W4. A level never falls, so only the first dispatch is read here. */
+  private serves({ body }: DispatchItem): boolean {
+    if (this.isServed) return true;
+    let level: number;
+    try {
+      level = decodeDispatchBody(body).level ?? 0;
+    } catch {
+      // The thread decodes it again, and fails the step with this error.
+      return true;
+    }
+    this.isServed = level >= SERVED_LEVEL_MIN;
+    if (this.isServed) return true;
+    const message = `The cluster is at feature level ${level}, and workers of this version need level ${SERVED_LEVEL_MIN} or higher. Upgrade the coordinators first, and let the level rise (see \`triad level\`).`;
+    this.end.resolve({ kind: "failed", error: new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN }) });
+    return false;
   }
 
   /** W3. A token older than the current one belongs to a registration that has already been replaced. */

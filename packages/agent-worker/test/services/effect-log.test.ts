@@ -1,13 +1,9 @@
-/**
- * A step's effects at feature level 0, over several starts and attempts. A call with a known outcome is not repeated, and a call is made only after its intent
- * is in the log. Records of the first release must be found by its own rules.
- */
+/** What a step writes to the log about its effects, and what it does with the log's answers. A call is made only after its intent is in the log. */
 import type { CommandResult } from "@triad/protocol";
 import { limits } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { z } from "zod";
-import { type AgentConfig, defineAgent, defineTeam, type Tool } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/services/ports.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
@@ -66,10 +62,8 @@ class Starts {
 
   async start(attempt = 1): Promise<StepOutcome> {
     const fence = this.begin(attempt);
-    await settle();
-    const outcome = this.outcomes.get(fence);
-    if (outcome === undefined) throw new Error("the step has not ended");
-    return outcome;
+    await until(() => this.outcomes.has(fence), "the end of the start");
+    return this.outcomes.get(fence)!;
   }
 
   abort(fence: number): void {
@@ -77,7 +71,7 @@ class Starts {
   }
 }
 
-describe("an effect with a known outcome at feature level 0", () => {
+describe("an effect with a known outcome", () => {
   test("returns its result in later starts and attempts without another call", async () => {
     const keys: string[] = [];
     const starts = new Starts(async (turn) => {
@@ -97,60 +91,9 @@ describe("an effect with a known outcome at feature level 0", () => {
     for (const attempt of [1, 1]) expect(await starts.start(attempt)).toMatchObject({ output: "undefined" });
     expect(starts.journal.said).toEqual(["intend 1", "returned 1"]);
   });
-
-  test("fails again in the same attempt, and is called again in the next one", async () => {
-    let calls = 0;
-    const starts = new Starts(async (turn) => {
-      const value = await turn.effect("pay", 1, () => {
-        calls++;
-        if (calls === 1) throw new Error("the bank is closed");
-        return "paid";
-      });
-      return turn.finish({ output: value });
-    });
-    const failed = { kind: "failed", terminal: false, error: { code: "TRIAD_STEP_FAILED", message: "the bank is closed" } };
-    expect(await starts.start(1)).toMatchObject(failed);
-    expect(await starts.start(1)).toMatchObject(failed);
-    expect(calls).toBe(1);
-    expect(await starts.start(2)).toMatchObject({ output: "paid" });
-    expect(await starts.start(2)).toMatchObject({ output: "paid" });
-    expect(calls).toBe(2);
-  });
-
-  test.each<[string, (round: number) => [string, unknown]]>([
-    ["name", (round) => [`book-${round}`, 1]],
-    ["input", (round) => ["book", { round }]],
-  ])(
-    "fails the step with TRIAD_EFFECT_MISMATCH if a later start has another %s at its place, even if the step catches it",
-    async (_what, call) => {
-      let round = 0;
-      let calls = 0;
-      const starts = new Starts(async (turn) => {
-        const [name, input] = call(round++);
-        await turn.effect(name, input, () => ++calls).catch(() => undefined);
-        return turn.finish({ output: "as if nothing had been" });
-      });
-      expect((await starts.start()).kind).toBe("finished");
-      expect(await starts.start()).toMatchObject({ kind: "failed", terminal: true, error: { code: "TRIAD_EFFECT_MISMATCH" } });
-      expect(calls).toBe(1);
-    },
-  );
-
-  test("keeps its number if several effects run at the same time", async () => {
-    const called: string[] = [];
-    const starts = new Starts(async (turn) => {
-      const call = (name: string) => turn.effect(name, null, () => void called.push(name));
-      await Promise.all([call("a"), turn.generate({ prompt: "p" }), call("b")]);
-      return turn.finish();
-    });
-    await starts.start();
-    await starts.start();
-    expect(called).toEqual(["a", "b"]);
-    expect([...starts.journal.entries.values()].map(({ n, name }) => `${n} ${name}`).sort()).toEqual(["1 a", "2 generate", "3 b"]);
-  });
 });
 
-describe("an effect without a known outcome at feature level 0", () => {
+describe("an effect without a known outcome", () => {
   test("is called only after its intent and all earlier outcomes are in the log", async () => {
     const order: string[] = [];
     const starts = new Starts(async (turn) => {
@@ -244,26 +187,11 @@ describe("an effect without a known outcome at feature level 0", () => {
   });
 });
 
-describe("an invalid effect at feature level 0", () => {
+describe("an invalid effect", () => {
   test.each<[string, string, Step]>([
     ["a call within a call", "TRIAD_STEP_INVALID", async (turn) => turn.effect("a", 1, () => turn.effect("b", 2, () => 3))],
     ["no name", "TRIAD_STEP_INVALID", async (turn) => turn.effect("", 1, () => 3)],
     ["an unknown policy", "TRIAD_STEP_INVALID", async (turn) => turn.effect("a", 1, () => 3, { onDoubt: "guess" as never })],
-    ["a result that is not JSON", "TRIAD_BODY_INVALID", async (turn) => turn.effect("a", 1, () => 3n as never)],
-    ["an input that is not JSON", "TRIAD_BODY_INVALID", async (turn) => turn.effect("a", 1n, () => 3 as never)],
-    [
-      "a result that is too large",
-      "TRIAD_BODY_TOO_LARGE",
-      async (turn) => turn.effect("a", 1, () => "y".repeat(limits.INLINE_BODY_BYTES_MAX) as never),
-    ],
-    [
-      "results that are too large together",
-      "TRIAD_EFFECTS_TOO_LARGE",
-      async (turn) => {
-        for (let i = 0; i < 3; i++) await turn.effect("a", i, () => "y".repeat(100_000));
-        return turn.finish();
-      },
-    ],
     [
       "too many",
       "TRIAD_EFFECTS_TOO_MANY",
@@ -273,10 +201,7 @@ describe("an invalid effect at feature level 0", () => {
       },
     ],
   ] as [string, string, Step][])("fails the step without a retry: %s, %s", async (_what, code, step) => {
-    const starts = new Starts(step);
-    const fence = starts.begin();
-    for (let i = 0; i < 50 && !starts.outcomes.has(fence); i++) await settle();
-    expect(starts.outcomes.get(fence)).toMatchObject({ kind: "failed", terminal: true, error: { code } });
+    expect(await new Starts(step).start()).toMatchObject({ kind: "failed", terminal: true, error: { code } });
   });
 
   test("fails the step if the log refuses its outcome", async () => {
@@ -291,73 +216,8 @@ describe("an invalid effect at feature level 0", () => {
   });
 });
 
-describe("tools at feature level 0", () => {
-  /** Asks for the weather in two towns, then in a third, then repeats the results. */
-  const script = (request: ModelRequest): ModelAnswer => {
-    const rounds = request.rounds ?? [];
-    const call = (id: string, town: string) => ({ id, name: "weather", input: { town } });
-    if (rounds.length === 0) return { text: "", ...cost, calls: [call("1", "Ely"), call("2", "Cam")] };
-    if (rounds.length === 1) return { text: "", ...cost, calls: [call("3", "Ware"), { id: "4", name: "nothing", input: null }] };
-    return { text: JSON.stringify(rounds.map(({ results }) => results)), ...cost };
-  };
-  const cost = { tokensIn: 1, tokensOut: 1 };
-  const towns: string[] = [];
-  const weather = (fails = 0): Record<string, Tool> => ({
-    weather: {
-      description: "the weather of a town",
-      inputSchema: z.object({ town: z.string() }),
-      execute({ town }: { town: string }, { key }) {
-        towns.push(town);
-        if (towns.length === fails) throw new Error("no line");
-        return { town, sun: key.length === 64 };
-      },
-    },
-  });
-  const told =
-    '[[{"town":"Ely","sun":true},{"town":"Cam","sun":true}],[{"town":"Ware","sun":true},{"error":"there is no tool \\"nothing\\""}]]';
-
-  test("record each call and each round as an effect, so that a repeated start calls and pays nothing again", async () => {
-    towns.length = 0;
-    const starts = new Starts(
-      async (turn) => turn.finish({ output: (await turn.generate({ prompt: "p", tools: weather() })).text }),
-      script,
-    );
-    for (const attempt of [1, 1, 2]) {
-      expect(await starts.start(attempt)).toMatchObject({ output: told, usage: { tokensIn: 3, tokensOut: 3 } });
-    }
-    expect([towns, starts.requests.length]).toEqual([["Ely", "Cam", "Ware"], 3]);
-    expect([...starts.journal.entries.values()].map(({ n, name }) => `${n} ${name}`).sort()).toEqual([
-      "1 generate",
-      "2 tool:weather",
-      "3 tool:weather",
-      "4 generate",
-      "5 tool:weather",
-      "6 generate",
-    ]);
-  });
-
-  test("fail the step if one throws, and the next attempt calls only that one", async () => {
-    towns.length = 0;
-    const tools = weather(2);
-    const starts = new Starts(async (turn) => turn.finish({ output: (await turn.generate({ prompt: "p", tools })).text }), script);
-    expect(await starts.start(1)).toMatchObject({ kind: "failed", terminal: false, error: { message: "no line" } });
-    expect(await starts.start(2)).toMatchObject({ output: told });
-    expect([towns, starts.requests.length]).toEqual([["Ely", "Cam", "Cam", "Ware"], 3]);
-  });
-
-  test("end with an error after roundsMax rounds if the model always calls tools", async () => {
-    const again = (): ModelAnswer => ({ text: "", ...cost, calls: [{ id: "1", name: "weather", input: { town: "Ely" } }] });
-    const starts = new Starts(async (turn) => {
-      await turn.generate({ prompt: "p", tools: weather(), roundsMax: 3 });
-      return turn.finish();
-    }, again);
-    expect(await starts.start()).toMatchObject({ kind: "failed", terminal: true, error: { code: "TRIAD_MODEL_FAILED" } });
-    expect(starts.requests.length).toBe(3);
-  });
-});
-
-describe("turn.generate and turn.ask at feature level 0", () => {
-  test("return a recorded answer without a new request, count its usage, and stream it again in a new attempt", async () => {
+describe("turn.generate", () => {
+  test("returns a recorded answer without a new request, counts its usage, and streams it again in a new attempt", async () => {
     const starts = new Starts(async (turn) => {
       const { text } = await turn.generate({ prompt: "p", stream: true });
       return turn.finish({ output: text });
@@ -368,32 +228,5 @@ describe("turn.generate and turn.ask at feature level 0", () => {
     expect([starts.requests.length, starts.modelCalls.length]).toEqual([1, 1]);
     expect(starts.requests[0]?.idempotencyKey).toMatch(/^[0-9a-f]{64}$/);
     expect(starts.deltas).toEqual(["answer", "answer"]);
-  });
-
-  test("can repeat the same prompt within a step, with a record for each answer", async () => {
-    let answers = 0;
-    const starts = new Starts(
-      async (turn) => {
-        let text = "";
-        while (text !== "good") ({ text } = await turn.generate({ prompt: "p" }));
-        return turn.finish({ output: text });
-      },
-      () => (++answers < 3 ? "bad" : "good"),
-    );
-    for (const attempt of [1, 2]) expect(await starts.start(attempt)).toMatchObject({ output: "good" });
-    expect(answers).toBe(3);
-  });
-
-  test("ask a question only once, and return its answer in the next start", async () => {
-    const starts = new Starts(async (turn) => turn.finish({ output: await turn.ask("which card?") }));
-    starts.journal.answer = () => ({ outcome: "ok", effect: { round: 0, parked: true } });
-    const fence = starts.begin();
-    await until(() => starts.outcomes.has(fence), "the end of the start");
-    const [asked] = starts.journal.commands;
-    expect(asked).toMatchObject({ type: "EffectIntended", n: 1, onDoubt: "ask", question: "which card?" });
-    const { name, inputDigest } = asked as Extract<typeof asked, { type: "EffectIntended" }>;
-    starts.journal.entries.set(1, { n: 1, name, inputDigest, attempt: 1, outcome: { kind: "returned", value: '"the blue one"' } });
-    expect(await starts.start()).toMatchObject({ output: "the blue one" });
-    expect(starts.journal.commands.length).toBe(1);
   });
 });
