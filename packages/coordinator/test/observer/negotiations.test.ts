@@ -45,10 +45,10 @@ async function agreementsOf(state: MemoryState, negotiations = new Negotiations(
   return (await negotiations.agreed("t", await stepsOf(state, state.task("t")!))).map(({ agreement }) => agreement);
 }
 
-function dispatched(state: MemoryState, agent: string, negotiates: boolean): Float32Array {
+function dispatched(state: MemoryState, agent: string): Float32Array {
   const events = Array.from({ length: state.conversation("c")!.events }, (_, i) => state.event("c", i + 1)!);
-  const { context, terms, trust } = contextFor(state, { conversation: "c", agent, negotiates, transcript: () => events });
-  return terms === undefined ? floatsFromBytes(context) : contextAfter(events, agent, terms, trust);
+  const { terms, trust } = contextFor(state, { agent, transcript: () => events });
+  return contextAfter(events, agent, terms!, trust);
 }
 
 /** The definition of docs/internals/theory.md, in plain numbers and round by round. */
@@ -169,15 +169,9 @@ describe("the context of a step", () => {
   it("approaches what feature level 1 stored, to the precision of its bytes: only the start of newcomers differs", () => {
     const [old, now] = [started("agent-0", teamOf(), 1), started("agent-0")];
     for (const [i, [, output]] of inTurn(90).entries()) for (const state of [old, now]) commit(state, output, NAMES[(i + 1) % 3]!);
-    const [stored, computed] = [dispatched(old, "agent-0", true), dispatched(now, "agent-0", true)];
+    const [stored, computed] = [floatsFromBytes(old.context("c", "agent-0")!.context), dispatched(now, "agent-0")];
     expect(Math.hypot(...computed)).toBeGreaterThan(0.3);
     expect(Math.hypot(...computed.map((x, k) => x - stored[k]!))).toBeLessThan(0.01);
-  });
-
-  it.each(["uniform", "trust"] as const)("is the same if the leader computes it for an older worker, with %s weights", (weights) => {
-    const state = played(inTurn(7), teamOf({ weights }));
-    expect(dispatched(state, "agent-5", false)).toEqual(dispatched(state, "agent-5", true));
-    expect(dispatched(started("agent-0"), "agent-0", false)).toEqual(new Float32Array(CONTEXT_DIM));
   });
 });
 

@@ -124,7 +124,7 @@ describe("the history", () => {
     const team = new Team();
     const time = (ms: number): string => new Date(ms).toISOString();
     const plain = { pid: 1, role: "follower", term: 1, commitIndex: 0, appliedIndex: 0, http: "", stateHash: "" } as const;
-    const newsOf = async (term: number, other: Partial<CoordinatorView>, passes = 20, level = 2): Promise<readonly string[]> => {
+    const newsOf = async (term: number, other: Partial<CoordinatorView>, passes = 20): Promise<readonly string[]> => {
       const coordinators = [
         { ...plain, id: "c1", startedAt: time(1) },
         { ...plain, id: "c2", ...other },
@@ -135,7 +135,7 @@ describe("the history", () => {
       };
       const keeper = new HistoryKeeper({
         state: team,
-        replica: { leads: true, level, propose },
+        replica: { leads: true, propose },
         view: () => ({ leader: "c1", term, coordinators }),
       });
       const before = team.happened().length;
@@ -143,7 +143,6 @@ describe("the history", () => {
       return team.happened().slice(before);
     };
     const [up, down] = [{ startedAt: time(2) }, { role: "down", downSince: time(3) } as const];
-    expect(await newsOf(1, up, 20, 1)).toEqual([]);
     expect(await newsOf(1, up)).toEqual(["started c1", "started c2", "leads c1"]);
     expect(await newsOf(1, down, 2)).toEqual([]);
     expect(await newsOf(1, down)).toEqual(["down c2"]);

@@ -17,8 +17,7 @@ function asking() {
     if (task === undefined) throw new Error(`no task ${id}`);
     return task;
   };
-  const clock = { monotonicMs: () => 0, wallMs: () => 0, schedule: () => () => undefined, soon: () => undefined };
-  const api = new EffectApi({ clock, state, level: () => 1, write, reads: { current: async () => undefined, found } });
+  const api = new EffectApi({ state, write, reads: { current: async () => undefined, found } });
   state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
   state.apply([openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] })], 1_000);
   const ask = (question: string, at: number): string => {

@@ -1,5 +1,5 @@
 /** The propose path and the leader's duties, step by step. */
-import { CONTEXT_DIM, type DispatchItem, decodeDispatchBody, FEATURE_LEVEL, type Heartbeat, type Json, limits } from "@triad/protocol";
+import { type DispatchItem, decodeDispatchBody, type Heartbeat, type Json, limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
 import { keys } from "../../src/rules/state/keys.ts";
@@ -266,19 +266,11 @@ describe("the leader's messages to workers", () => {
     expect(dispatches(one, "w1").map((item) => item.fence)).toEqual([fence, fence]);
   });
 
-  it("contain the context only until the worker has said that it computes it itself", async () => {
+  it("contain the terms by which the worker computes the context", async () => {
     const one = await led();
     await propose(one, openTask("t"));
     const [first] = dispatches(one, "w1");
-    const handOn = () => propose(one, finished(one.state, "t", { next: { kind: "handoff", to: first?.agent ?? "" } }));
-    one.replica.heartbeat(heartbeat(one, "w1", { fences: [first?.fence ?? 0] }));
-    await handOn();
-    const older = dispatches(one, "w1")[1];
-    expect([older?.context.length, older?.terms]).toEqual([4 * CONTEXT_DIM, undefined]);
-    one.replica.heartbeat(heartbeat(one, "w1", { fences: [older?.fence ?? 0], level: FEATURE_LEVEL }));
-    await handOn();
-    const newer = dispatches(one, "w1")[2];
-    expect([newer?.context.length, newer?.terms]).toEqual([0, [one.state.team()?.alpha, 1, 0.2, null]]);
+    expect([first?.context.length, first?.terms]).toEqual([0, [one.state.team()?.alpha, 1, 0.2, null]]);
   });
 
   it("leave in slices if building them takes long", async () => {

@@ -2,7 +2,6 @@
 import type { AddSchedule } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { dueSlots, nextSlot, slotProblem } from "../../src/leader/slots.ts";
-import { keys } from "../../src/rules/state/keys.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
@@ -22,8 +21,7 @@ async function propose(one: SingleCoordinator, command: Parameters<SingleCoordin
   return (await result).outcome;
 }
 
-function lead(at: string, state: TestState = new TestState(), level = 1): SingleCoordinator {
-  state.records.set(keys.level, { level });
+function lead(at: string, state: TestState = new TestState()): SingleCoordinator {
   const one = new SingleCoordinator(state);
   one.clock.now = time(at);
   one.lead();
@@ -31,8 +29,8 @@ function lead(at: string, state: TestState = new TestState(), level = 1): Single
   return one;
 }
 
-async function scheduled(at: string, more: Partial<AddSchedule> = {}, level = 1): Promise<SingleCoordinator> {
-  const one = lead(at, new TestState(), level);
+async function scheduled(at: string, more: Partial<AddSchedule> = {}): Promise<SingleCoordinator> {
+  const one = lead(at);
   await propose(one, registerTeam());
   await propose(one, registerWorker("w1", "b1"));
   expect(await propose(one, daily(more))).toBe("ok");
@@ -123,7 +121,7 @@ describe("a schedule", () => {
   it("can be replaced at any moment, and no time is lost or opens two tasks", async () => {
     const replaced = { requestDigest: "y", replace: true, cron: "0 8,9 * * *", order: { ...daily().order, input: "new" } } as const;
     for (let moment = -3; moment <= 3; moment++) {
-      const one = await scheduled("2030-03-01T06:59:00Z", {}, 2);
+      const one = await scheduled("2030-03-01T06:59:00Z");
       one.clock.now = time("2030-03-01T07:00Z") + moment - 100;
       one.clock.advance(100);
       // At some moments, the leader proposes the slot of the old schedule before the new one, or before it is committed.

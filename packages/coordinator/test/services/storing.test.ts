@@ -174,15 +174,6 @@ describe("the followers of a busy cluster", () => {
     expectEqualInTheEnd(cluster);
   });
 
-  it("store nothing if they are told to apply all, or below feature level 2", () => {
-    const [told, old] = [new BusyCluster({ appliesAll: true }), new BusyCluster({ level: 1 })];
-    for (const cluster of [told, old]) {
-      cluster.work(3_500);
-      expect([cluster.published, ...cluster.followers.map((one) => lag(cluster, one))]).toEqual([0, 0, 0]);
-    }
-    expect(old.leader.log.filter(({ data }) => isRoutineEntry(data))).toEqual([]);
-  });
-
   it("arrive at the leader's state after any mix of readers, pauses, lost checkpoints and elections", () => {
     const happenings: Readonly<Record<string, (cluster: BusyCluster, follower: SingleCoordinator) => unknown>> = {
       wait: ({ leader }, { replica }) => replica.whenApplied(leader.state.applied.index - 3),

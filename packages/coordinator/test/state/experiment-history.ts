@@ -4,7 +4,6 @@
  */
 import assert from "node:assert/strict";
 import { CONTEXT_DIM, floatsFromBytes, type NegotiationManifest, type TeamManifest } from "@triad/protocol";
-import { EXPERIMENT_LEVEL } from "../../src/rules/released/older-levels.ts";
 import { finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 
 const BETA = 0.2;
@@ -59,7 +58,7 @@ const evidenceOf = (value: number): { readonly vector: Uint8Array; readonly scal
  * the first coordinate of alice's C after each step, and the reasons of refusals.
  */
 export function playTogether(alpha: number, steps: number): { readonly contexts: readonly number[]; readonly rejected: readonly string[] } {
-  const state = new MemoryState(EXPERIMENT_LEVEL);
+  const state = new MemoryState(1);
   const experiment = { movers: "team", rounds: 1, edges: [] } as const;
   const still = unsafeTeam(1e-300, { experiment });
   state.apply([{ type: "SetConfig", experiment: true }, registerTeam(still), registerWorker("w1", "b1", still)], 1_000);
