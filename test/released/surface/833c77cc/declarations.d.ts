@@ -11340,7 +11340,7 @@ export interface NatsConnectOptions {
     };
     readonly creds?: Uint8Array;
     readonly noEcho?: boolean;
-    readonly search?: ServerSearch;
+    readonly search?: any;
 }
 export const newInbox: (connection: NatsConnection) => string;
 export function connectNats(address: string, options: NatsConnectOptions): Promise<NatsConnection>;

@@ -195,7 +195,7 @@ export interface Kept {
     WaitingView: [GotBack<was5.WaitingView, is5.WaitingView>, Nothing<Lacks<was5.WaitingView, is5.WaitingView>>];
     WorkerView: [GotBack<was5.WorkerView, is5.WorkerView>, Nothing<Lacks<was5.WorkerView, is5.WorkerView>>];
     ErrorCode: [GotBack<was5.ErrorCode, is5.ErrorCode>, Nothing<Lacks<was5.ErrorCode, is5.ErrorCode>>];
-    Part as TaskPart: [GotBack<was5.Part as TaskPart, is5.Part as TaskPart>, Nothing<Lacks<was5.Part as TaskPart, is5.Part as TaskPart>>];
+    TaskPart: [GotBack<was5.TaskPart, is5.TaskPart>, Nothing<Lacks<was5.TaskPart, is5.TaskPart>>];
     ChatHandlerOptions: [PassedIn<was5.ChatHandlerOptions, is5.ChatHandlerOptions>, Nothing<Lacks<was5.ChatHandlerOptions, is5.ChatHandlerOptions>>];
     CallOptions: [PassedIn<was5.CallOptions, is5.CallOptions>, Nothing<Lacks<was5.CallOptions, is5.CallOptions>>];
     ConnectOptions: [PassedIn<was5.ConnectOptions, is5.ConnectOptions>, Nothing<Lacks<was5.ConnectOptions, is5.ConnectOptions>>];
@@ -729,7 +729,7 @@ export interface Kept {
     WaitingView: [GotBack<was20.WaitingView, is20.WaitingView>, Nothing<Lacks<was20.WaitingView, is20.WaitingView>>];
     WorkerView: [GotBack<was20.WorkerView, is20.WorkerView>, Nothing<Lacks<was20.WorkerView, is20.WorkerView>>];
     ErrorCode: [GotBack<was20.ErrorCode, is20.ErrorCode>, Nothing<Lacks<was20.ErrorCode, is20.ErrorCode>>];
-    Part as TaskPart: [GotBack<was20.Part as TaskPart, is20.Part as TaskPart>, Nothing<Lacks<was20.Part as TaskPart, is20.Part as TaskPart>>];
+    TaskPart: [GotBack<was20.TaskPart, is20.TaskPart>, Nothing<Lacks<was20.TaskPart, is20.TaskPart>>];
     ChatHandlerOptions: [PassedIn<was20.ChatHandlerOptions, is20.ChatHandlerOptions>, Nothing<Lacks<was20.ChatHandlerOptions, is20.ChatHandlerOptions>>];
     ConnectOptions: [PassedIn<was20.ConnectOptions, is20.ConnectOptions>, Nothing<Lacks<was20.ConnectOptions, is20.ConnectOptions>>];
     SubmitOptions: [PassedIn<was20.SubmitOptions, is20.SubmitOptions>, Nothing<Lacks<was20.SubmitOptions, is20.SubmitOptions>>];
@@ -800,7 +800,7 @@ export interface Kept {
     WaitingView: [GotBack<was21.WaitingView, is21.WaitingView>, Nothing<Lacks<was21.WaitingView, is21.WaitingView>>];
     WorkerView: [GotBack<was21.WorkerView, is21.WorkerView>, Nothing<Lacks<was21.WorkerView, is21.WorkerView>>];
     ErrorCode: [GotBack<was21.ErrorCode, is21.ErrorCode>, Nothing<Lacks<was21.ErrorCode, is21.ErrorCode>>];
-    Part as TaskPart: [GotBack<was21.Part as TaskPart, is21.Part as TaskPart>, Nothing<Lacks<was21.Part as TaskPart, is21.Part as TaskPart>>];
+    TaskPart: [GotBack<was21.TaskPart, is21.TaskPart>, Nothing<Lacks<was21.TaskPart, is21.TaskPart>>];
     ChatHandlerOptions: [PassedIn<was21.ChatHandlerOptions, is21.ChatHandlerOptions>, Nothing<Lacks<was21.ChatHandlerOptions, is21.ChatHandlerOptions>>];
     CallOptions: [PassedIn<was21.CallOptions, is21.CallOptions>, Nothing<Lacks<was21.CallOptions, is21.CallOptions>>];
     ConnectOptions: [PassedIn<was21.ConnectOptions, is21.ConnectOptions>, Nothing<Lacks<was21.ConnectOptions, is21.ConnectOptions>>];

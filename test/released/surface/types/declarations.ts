@@ -64,7 +64,7 @@ export function modulesOf(checkout: string, prefix: string): ReadonlyMap<string,
 }
 
 /** Types whose values only Triad creates. */
-const MADE_BY_TRIAD = ["Listener", "LocalNats", "StepRun", "Turn"];
+const MADE_BY_TRIAD = ["Listener", "LocalNats", "ServerSearch", "StepRun", "Turn"];
 
 /** Replaces parameters by `any` if their values always come from the same version. They need not work with another version. */
 function openParameters(text: string, modules: ReadonlyMap<string, string>): string {

@@ -30,5 +30,5 @@ function typesIn(modules: ReadonlyMap<string, string>, module: string): readonly
     const names = list.split(",").map((name) => name.trim());
     return names.filter((name) => name !== "" && (onlyTypes !== undefined || name.startsWith("type ")));
   });
-  return [...own, ...all, ...named.map((name) => name.replace(/^type /, ""))];
+  return [...own, ...all, ...named.map((name) => name.replace(/^type /, "").replace(/^\w+ as /, ""))];
 }
