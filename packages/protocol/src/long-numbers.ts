@@ -4,10 +4,14 @@
  */
 
 /** Most texts do not match this and need no further search. */
-const MAYBE = /\d{16}|\d[eE]\+?\d{3}/;
+const MAYBE = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
+/** A number has at most this many digits of its own. Further ones only say how exactly a program has printed it. */
+const DIGITS_MAX = 17;
+/** From here on, a number can't keep every amount with cents. */
+const CENTS_UNSAFE = 1e13;
 
 export interface LongNumber {
   /** Field names and list indexes from the outermost value. */
@@ -43,9 +47,16 @@ export function longNumberProblem({ text }: LongNumber): string {
 function changes(text: string): boolean {
   const value = Number(text);
   if (!Number.isFinite(value)) return true;
-  if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return false;
-  const digits = digitsOf(text);
-  return digits.length > PRECISION_MAX || digitsOf(value.toPrecision(digits.length)) !== digits;
+  const [digits, size] = [digitsOf(text), Math.abs(value)];
+  if (digits === digitsOf(String(value))) return false;
+  if (size > Number.MAX_SAFE_INTEGER) return !isPrinted(value, digits);
+  return size >= CENTS_UNSAFE || (digits.length <= DIGITS_MAX && !isPrinted(value, digits));
+}
+
+/** Whether a program may print the value with these digits, as C prints 0.1 as 0.10000000000000001. Programs round an exact half either way. */
+function isPrinted(value: number, digits: string): boolean {
+  if (digits.length > PRECISION_MAX) return false;
+  return digitsOf(value.toPrecision(digits.length)) === digits || digitsOf(value.toPrecision(PRECISION_MAX)) === `${digits}5`;
 }
 
 /** The digits without sign, point, exponent, and leading and trailing zeros. */

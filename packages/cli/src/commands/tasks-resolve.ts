@@ -1,5 +1,5 @@
 /** `triad tasks resolve`: a person decides about an effect whose outcome is unknown, and the task's step continues. */
-import { TriadError } from "@triad/protocol/words";
+import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json } from "../output.ts";
@@ -42,9 +42,9 @@ function wholeOf(what: string, word: string, min: number): number {
 
 /** Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`, `--done "the blue one"`. */
 function saidValue(word: string): unknown {
-  try {
-    return JSON.parse(word);
-  } catch {
-    return word;
-  }
+  const value = parsedJson(word);
+  if (value === undefined) return word;
+  const long = longNumberIn(word);
+  if (long !== undefined) throw new TriadError("TRIAD_USAGE", `tasks resolve: ${longNumberProblem(long)}`);
+  return value;
 }
