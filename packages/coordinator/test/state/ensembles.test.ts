@@ -55,7 +55,7 @@ describe("a vote", () => {
       for (const [member, name] of NAMES.entries()) answer(state, member, name);
       const task = state.tx.task("t");
       expect(state.tx.step("t", 1)?.verdict).toEqual({ aggregate: "majority", votes: 1, of: 3, majority: false });
-      expect(task?.agreement).toBeCloseTo(moreThan === undefined ? 1 / 3 : (task?.agreement ?? 0));
+      expect([task?.agreement, state.tx.step("t", 1)?.agreement]).toEqual([1 / 3, 1 / 3]);
       if (moreThan === undefined) expect(task).toMatchObject({ status: "completed", output: "v1" });
       else expect([task?.status, task?.error?.code, outcomes(state)]).toEqual(["failed", "TRIAD_NO_MAJORITY", Array(3).fill("differed")]);
     }

@@ -134,7 +134,7 @@ function commitVote(app: Application, task: OpenTask, voted: Voted, picks: reado
   const next: NextMove = { kind: "finish" };
   if (!vote.enough) {
     const error = noMajority(task, voted);
-    commitStep(app, task, winner.member, { ...winner.partial, output: "", facts: {} }, next, { ...closed, error });
+    commitStep(app, task, winner.member, { ...winner.partial, output: "", facts: {} }, next, { ...closed, error, share: vote.share });
     return;
   }
   const isVote = aggregationOf(verdict.aggregate).kind === "vote";
