@@ -1,6 +1,6 @@
 /** Steps against a server that refuses what OpenAI refuses. It is simulated on loopback. */
 import { type ModelQuestion, type ModelReply, ModelServer } from "@triad/testkit";
-import { generateText, isStepCount, Output, tool } from "ai";
+import { asSchema, generateText, isStepCount, Output, tool, zodSchema } from "ai";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
@@ -70,6 +70,27 @@ test("a tool can take one of several objects", async () => {
   expect(tools[0]).toMatchObject({
     parameters: { type: "object", required: ["kind"], properties: { amount: { type: "number" }, text: { type: "string" } } },
   });
+});
+
+test("a tool takes a date as text, and the rest of its schema is described as the AI SDK does it", async () => {
+  const input = { stay: { from: "2031-05-04T00:00:00Z" } };
+  reply = () => (server.requests.length > 1 ? { text: "Done." } : { calls: [{ name: "reserve", input }] });
+  const inputSchema = z.object({ stay: z.object({ from: z.coerce.date() }) });
+  const reserve = { inputSchema, execute: ({ stay }: z.infer<typeof inputSchema>) => stay.from.getUTCFullYear() };
+  const plain = { inputSchema: z.object({ refund, pair: z.tuple([z.string(), z.number()]).optional() }), execute: () => 0 };
+  const { error, output } = await run(async (turn) =>
+    turn.finish({ output: (await turn.generate({ tools: { reserve, plain } })).toolCalls }),
+  );
+  expect([error, JSON.parse(output)]).toMatchObject([undefined, [{ result: 2031 }]]);
+  const { tools = [] } = server.requests[0] as { readonly tools?: readonly { readonly parameters: unknown }[] };
+  expect(tools[0]?.parameters).toMatchObject({ properties: { stay: { properties: { from: { type: "string", format: "date-time" } } } } });
+  expect(tools[1]?.parameters).toEqual(await asSchema(plain.inputSchema).jsonSchema);
+});
+
+test("a schema that can't be described fails with the name of its tool", async () => {
+  const reserve = { inputSchema: zodSchema(z.object({ from: z.date() })), execute: () => 0 };
+  const { error } = await run(async (turn) => turn.finish({ output: (await turn.generate({ tools: { reserve } })).text }));
+  expect(error).toMatchObject({ code: "TRIAD_STEP_INVALID", message: expect.stringContaining('the tool "reserve"') });
 });
 
 test("the AI SDK's own functions work with the same schemas, and without stored answers", async () => {

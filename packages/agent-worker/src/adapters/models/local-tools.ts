@@ -7,10 +7,10 @@
  * - T2: The grammar makes the model write every property. An optional one may be null there, and is then removed from the tool's input.
  */
 import { type Json, TriadError } from "@triad/protocol";
-import { asSchema, type FlexibleSchema } from "ai";
 import type { ToolCall, ToolRound, ToolSpec } from "../../services/model.ts";
 import { type Output, toldOf } from "../../services/models/told-output.ts";
 import type { LlamaFunctionCall, LlamaFunctions, LlamaHistoryCall } from "./llama-package.ts";
+import { toolSchema } from "./tool-schema.ts";
 
 /** Deeper schemas count as endless. */
 const DEPTH_MAX = 16;
@@ -35,16 +35,16 @@ const NULL = { type: "null" } as const;
 
 /** @throws TriadError TRIAD_STEP_INVALID if a schema can't be expressed as a grammar */
 export async function functionsOf(tools: readonly ToolSpec[]): Promise<LlamaFunctions> {
-  const entries = tools.map(async ({ name, description, inputSchema }) => {
-    const schema = await jsonSchemaOf(inputSchema);
+  const entries = tools.map(async (tool) => {
+    const { name, description } = tool;
+    const schema = await jsonSchemaOf(tool);
     const takesNothing = Object.keys(schema.properties ?? {}).length === 0;
     return [name, { description, ...(takesNothing ? {} : { params: grammarOf(schema, name, 0) }) }] as const;
   });
   return Object.fromEntries(await Promise.all(entries));
 }
 
-const jsonSchemaOf = async (schema: unknown): Promise<JsonSchema> =>
-  (await asSchema(schema as FlexibleSchema<unknown>).jsonSchema) as JsonSchema;
+const jsonSchemaOf = async (tool: ToolSpec): Promise<JsonSchema> => (await toolSchema(tool).jsonSchema) as JsonSchema;
 
 function grammarOf(schema: JsonSchema | boolean, tool: string, depth: number): Readonly<Record<string, unknown>> {
   if (typeof schema === "boolean") return ANYTHING;
@@ -80,8 +80,8 @@ export async function callsOf(
       const id = `call-${rounds.length + 1}-${i + 1}`;
       const tool = tools.find((one) => one.name === name);
       if (tool === undefined) return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
-      const input = withoutUnsaid(params ?? {}, await jsonSchemaOf(tool.inputSchema));
-      const checked = await asSchema(tool.inputSchema as FlexibleSchema<unknown>).validate?.(input);
+      const input = withoutUnsaid(params ?? {}, await jsonSchemaOf(tool));
+      const checked = await toolSchema(tool).validate?.(input);
       if (checked === undefined || checked.success) return { id, name, input: input as Json };
       return { id, name, input: input as Json, problem: checked.error.message };
     }),

@@ -1,9 +1,42 @@
+/** The input of a tool, as models are told it. */
+import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
+import { messageOf, TriadError } from "@triad/protocol";
+import { asSchema, type FlexibleSchema, jsonSchema, type Schema } from "ai";
+import type { ZodType } from "zod";
+import { isZod, zodAsJson } from "../../services/calls/answer-schema.ts";
+import { schemaOf } from "../../services/calls/input-schema.ts";
+import type { ToolSpec } from "../../services/model.ts";
+
+/** Checks the input, but leaves it as the model sent it. The SDK would put the schema's own values into the history. */
+export function toolSchema({ name, inputSchema }: ToolSpec): Schema<unknown> {
+  const given = schemaOf(inputSchema);
+  const schema = asSchema(given as FlexibleSchema<unknown>);
+  const describe = async (): Promise<JSONSchema7> => {
+    try {
+      return await (isZod(given) ? describedLikeAnswers(given) : schema).jsonSchema;
+    } catch (cause) {
+      const message = `the inputSchema of the tool "${name}" can't be written as JSON Schema: ${messageOf(cause)}`;
+      throw new TriadError("TRIAD_STEP_INVALID", message, { tool: name }, { cause });
+    }
+  };
+  return jsonSchema(describe, {
+    validate: async (value) => {
+      const checked = await schema.validate?.(value);
+      return checked?.success === false ? checked : { success: true, value };
+    },
+  });
+}
+
+/** The SDK's own conversion of zod refuses dates. It still closes the objects of a schema that describes itself. */
+function describedLikeAnswers(schema: ZodType): Schema<unknown> {
+  const describe = (): Record<string, unknown> => zodAsJson(schema, "draft-7");
+  return asSchema({ "~standard": { ...schema["~standard"], vendor: "triad", jsonSchema: { input: describe, output: describe } } });
+}
+
 /**
  * Providers take only a plain object as the input of a tool, and refuse the whole request if one tool has a union. So a union becomes one object, in which each
  * field has any of its forms. The tool's own schema still checks the input, and the model is told what is wrong.
  */
-import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
-
 export function plainObject(schema: JSONSchema7): JSONSchema7 {
   const { anyOf = [], oneOf = [], allOf = [], ...own } = schema;
   const choices = [...anyOf, ...oneOf].map((part) => resolved(part, schema));

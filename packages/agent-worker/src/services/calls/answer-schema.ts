@@ -10,14 +10,15 @@ export function isSchema(schema: unknown): schema is AnswerSchema<unknown> {
   return typeof standard?.validate === "function";
 }
 
+/** Whether it is a schema of zod 4. Those of zod 3 have the same vendor. */
+export const isZod = (schema: unknown): schema is ZodType => isSchema(schema) && schema["~standard"].vendor === "zod" && "_zod" in schema;
+
 /** Undefined if the schema can't be expressed as JSON Schema. */
 export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
   const standard = schema["~standard"];
+  const target = "draft-2020-12";
   try {
-    const written =
-      standard.vendor === "zod" && "_zod" in schema
-        ? zodAsJson(schema as unknown as ZodType)
-        : standard.jsonSchema?.input({ target: "draft-2020-12" });
+    const written = isZod(schema) ? zodAsJson(schema, target) : standard.jsonSchema?.input({ target });
     return written === undefined ? undefined : JSON.stringify(written);
   } catch {
     return undefined;
@@ -40,9 +41,10 @@ export function closedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undef
   return closed;
 }
 
-/** A date is described as a text. `z.coerce.date()` reads it. */
-function zodAsJson(schema: ZodType): unknown {
+/** Describes the schema of a tool, a typed answer or a question. A date is described as a text. `z.coerce.date()` reads it. */
+export function zodAsJson(schema: ZodType, target: "draft-2020-12" | "draft-7"): Record<string, unknown> {
   return toJSONSchema(schema, {
+    target,
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => {

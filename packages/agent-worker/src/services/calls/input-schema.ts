@@ -9,7 +9,7 @@ interface SdkSchema {
   readonly validate?: (value: unknown) => Validated | PromiseLike<Validated>;
 }
 
-const schemaOf = (given: unknown): unknown => (typeof given === "function" && !isSchema(given) ? given() : given);
+export const schemaOf = (given: unknown): unknown => (typeof given === "function" && !isSchema(given) ? given() : given);
 
 /** The values that the schema makes of the input, or why it does not fit. */
 export async function readBy(given: unknown, input: Json): Promise<Checked> {
