@@ -18,6 +18,9 @@ export const PROBLEMS_SHOWN_MAX = 10;
 /** Limited, because the user's id is repeated in the result. */
 const OWN_ID_LENGTH_MAX = 256;
 
+/** 96 bits. The record of a run has one for each task. */
+const DIGEST_LENGTH = 16;
+
 export type OwnId = string | number;
 
 export interface BatchLine {
@@ -49,6 +52,10 @@ export interface Batch {
   readonly delimiter?: string;
   /** Says which two lines have the same id, if any do. Both run, but their results can't be told apart by it. */
   readonly sameId?: string;
+  /** `hash` and `writtenHash` of a file that had only these lines. */
+  hashesOf(lines: readonly BatchLine[]): Pick<Batch, "hash" | "writtenHash">;
+  /** Tells a task from other ones, like `hash`. */
+  digestOf(line: BatchLine): string;
   /** Parses a line again (F2). */
   task(line: BatchLine): BatchTask;
 }
@@ -83,7 +90,13 @@ export function readBatch(name: string, file: Uint8Array, check: BodyCheck, fiel
   }
   if (lines.length === 0)
     throw new TriadError("TRIAD_USAGE", `${name} contains no tasks; write one JSON object per line, as for POST /v1/tasks`);
+  const sorted = (line: BatchLine): string => `${sortedJson(JSON.parse(textOf(bytes, line)))}\n`;
   return {
+    hashesOf: (some) => ({
+      hash: some.reduce((sum, line) => sum.update(sorted(line)), createHash("sha256")).digest("hex"),
+      writtenHash: hashOf(bytes, some),
+    }),
+    digestOf: (line) => createHash("sha256").update(sorted(line)).digest("base64url").slice(0, DIGEST_LENGTH),
     hash: hash.digest("hex"),
     writtenHash: hashOf(bytes, lines),
     fileHash: createHash("sha256").update(file).digest("hex"),
@@ -114,7 +127,7 @@ function hashOf(bytes: Uint8Array, lines: readonly BatchLine[]): string {
     let last = end;
     while (last > start && (bytes[last - 1] ?? 0) <= SPACE) last--;
     hash
-      .update("\n".repeat(line - at))
+      .update("\n".repeat(Math.max(0, line - at)))
       .update(bytes.subarray(start, last))
       .update("\n");
     at = line + 1;

@@ -7,25 +7,22 @@
  *     was killed is found again.
  * K3: a recorded task is followed by its id, even after the cluster has forgotten its key.
  * K4: a run keeps the line numbers of its first start, because its results contain them. Another program may have written the same tasks to other lines.
+ * K5: the input may get more tasks. They are numbered after the earlier ones, and are in the record before one of them is submitted.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { TriadError } from "@triad/protocol/words";
 import { writeWhole } from "../durable-file.ts";
 import type { Batch, BatchLine } from "./batch-file.ts";
+import { type Begun, begunLines } from "./begun-lines.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";
 import { sortedJson } from "./sorted-json.ts";
 
 const VERSION = 1;
 
-interface Header {
+interface Header extends Begun {
   readonly version: typeof VERSION;
   readonly run: string;
-  /** SHA-256 of the input. */
-  readonly input: string;
-  readonly lines: number;
-  /** K4: the lines of the tasks, unless they are 1, 2, 3 and so on. */
-  readonly at?: readonly number[];
 }
 
 /** The record's path, beside the results file. */
@@ -48,13 +45,21 @@ export function runOfInput(batch: Batch, fresh: boolean): string {
 /** The identity that the second release gave to this input. */
 export const earlierRunOfInput = (batch: Batch): string => `input-${batch.writtenHash}`;
 
-/** K4 */
+/** K4, K5. An input that does not fit the record stays as it is, and openRecord refuses it. */
 export function numberedAsBegun(out: string, batch: Batch): Batch {
   const file = recordFileOf(out);
-  if (!existsSync(file)) return batch;
-  const { header } = contentOf(file);
-  if (header?.input !== batch.hash) return batch;
-  return { ...batch, lines: batch.lines.map((line) => ({ ...line, line: header.at?.[line.place - 1] ?? line.place })) };
+  const header = existsSync(file) ? contentOf(file).header : undefined;
+  const begun = header && begunLines(out, header, batch);
+  if (begun === undefined) return batch;
+  const known = new Map(begun.map((line, i) => [line.start, { ...line, place: i + 1 }]));
+  let last = { line: begun.at(-1)?.line ?? 0, place: begun.length };
+  const lines = batch.lines.map((line) => {
+    const earlier = known.get(line.start);
+    if (earlier !== undefined) return earlier;
+    last = { line: Math.max(line.line, last.line + 1), place: last.place + 1 };
+    return { ...line, ...last };
+  });
+  return { ...batch, lines };
 }
 
 export interface OpenRecord {
@@ -68,15 +73,13 @@ export interface OpenRecord {
 /** Opens a run's record or creates it. Throws TRIAD_USAGE if the record belongs to another input. */
 export async function openRecord(out: string, batch: Batch): Promise<OpenRecord> {
   const file = recordFileOf(out);
-  if (!existsSync(file)) {
-    const isCounted = batch.lines.every(({ line, place }) => line === place);
-    const header: Header = {
-      ...{ version: VERSION, run: BY_TASKS + randomUUID(), input: batch.hash, lines: batch.lines.length },
-      ...(isCounted ? {} : { at: batch.lines.map(({ line }) => line) }),
-    };
-    writeWhole(file, `${JSON.stringify(header)}\n`, { sync: true }); // K1
+  const lines = batch.lines.toSorted((a, b) => a.place - b.place);
+  const { header, tasks } = existsSync(file) ? readRecord(file, batch, lines) : { header: undefined, tasks: new Map<number, string>() };
+  const run = header?.run ?? BY_TASKS + randomUUID();
+  if (header?.digests?.length !== lines.length) {
+    const records = [headerOf(run, batch, lines), ...[...tasks].map(([line, task]) => ({ line, task }))];
+    writeWhole(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), { sync: true }); // K1, K5
   }
-  const { run, tasks } = readRecord(file, batch);
   // No sync needed: if a power cut loses a record, the idempotency key finds the task (K2).
   const appender = await LineAppender.open(file, { sync: false });
   return {
@@ -106,18 +109,37 @@ function contentOf(file: string): {
   return { header, tasks, wholeBytes };
 }
 
-function readRecord(file: string, batch: Batch): Pick<OpenRecord, "run" | "tasks"> {
+function headerOf(run: string, batch: Batch, lines: readonly BatchLine[]): Header {
+  const isCounted = lines.every(({ line, place }) => line === place);
+  return {
+    ...{ version: VERSION, run, input: batch.hashesOf(lines).hash, lines: lines.length },
+    ...(isCounted ? {} : { at: lines.map(({ line }) => line) }),
+    digests: lines.map((line) => batch.digestOf(line)),
+  };
+}
+
+/** @param lines in the order of their places */
+function readRecord(file: string, batch: Batch, lines: readonly BatchLine[]): { header: Header; tasks: Map<number, string> } {
   const { header, tasks, wholeBytes } = contentOf(file);
   if (header === undefined)
     throw new TriadError("TRIAD_USAGE", `${file} can't be read by this version of triad run; start over with --fresh`);
-  if (![batch.hash, batch.writtenHash, batch.fileHash].includes(header.input)) {
+  const { hash, writtenHash } = batch.hashesOf(lines.slice(0, header.lines));
+  if (![hash, writtenHash, batch.fileHash].includes(header.input)) {
+    const counts = `${header.lines} tasks then, ${lines.length} now`;
     throw new TriadError(
       "TRIAD_USAGE",
-      `the input has changed since this run began (${header.lines} tasks then, ${batch.lines.length} now): restore the input, choose another --out, or start over with --fresh`,
+      `the input has changed since this run began (${counts}): ${adviceFor(header, batch)}. With another --out or with --fresh, every line runs again, with its effects and its cost`,
     );
   }
   cutTornLine(file, wholeBytes);
-  return { run: header.run, tasks };
+  return { header, tasks };
+}
+
+function adviceFor({ digests, at }: Header, batch: Batch): string {
+  if (digests === undefined) return "restore the input and run it once; after that, you can add lines";
+  const present = new Set(batch.lines.map((line) => batch.digestOf(line)));
+  const i = digests.findIndex((digest) => !present.has(digest));
+  return `${i < 0 ? "a task" : `the task of line ${at?.[i] ?? i + 1}`} was changed or removed. Restore it; lines may only be added`;
 }
 
 function parsed(text: string): unknown {

@@ -65,3 +65,51 @@ test("without a results file, the cluster is asked whether an earlier release be
   expect(await runOnStdout(first, { submit }, false)).toBe(earlierRunOfInput(first));
   expect(await runOnStdout(first, { submit }, true)).not.toBe(earlierRunOfInput(first));
 });
+
+const rows = (...ids: readonly string[]): Batch => read(ids.map((id) => `${JSON.stringify({ id, input: `to ${id}` })}\n`).join(""));
+
+/** Starts the batch, gives each open line a result, and returns these lines as `ID:LINE`. */
+async function runOpen(input: Batch, file: string = out): Promise<readonly string[]> {
+  const batch = numberedAsBegun(file, input);
+  const results = await openResults(file, batch, false);
+  const open = batch.lines.filter(({ line }) => !results.before.has(line)).map((one) => ({ line: one.line, id: batch.task(one).id }));
+  for (const one of open) await results.append(JSON.stringify({ ...one, task: "t", status: "completed" }));
+  await results.close();
+  return open.map(({ id, line }) => `${id}:${line}`);
+}
+
+test("only added lines run, wherever they stand, and also a second line with the same task", async () => {
+  await runOpen(rows("b", "d"));
+  expect(await runOpen(rows("a", "b", "c", "d", "e"))).toEqual(["a:3", "c:4", "e:5"]);
+  expect(await runOpen(rows("a", "b", "c", "d", "e"))).toEqual([]);
+  expect(await runOpen(rows("e", "d", "c", "b", "a", "a"))).toEqual(["a:6"]);
+  await expect(runOpen(rows("a", "a", "b", "c", "e", "f"))).rejects.toThrow(/line 2 was changed or removed.*every line runs again/);
+});
+
+test("lines that were under way keep their tasks and their keys when lines are added", async () => {
+  const before = rows("a", "b");
+  const begun = await openResults(out, before, false);
+  await begun.accepted(1, "t-a");
+  await begun.close();
+  const more = numberedAsBegun(out, rows("new", "a", "b"));
+  await (await openResults(out, more, false)).close();
+  const results = await openResults(out, more, false);
+  await results.close();
+  const keysOf = (batch: Batch): readonly string[] => batch.lines.map((line) => lineKey(results.run, line, batch.task(line).body));
+  expect([results.run, [...results.tasks], keysOf(more).slice(1)]).toEqual([begun.run, [[1, "t-a"]], keysOf(before)]);
+});
+
+test.each([
+  ["hash", "jsonl"],
+  ["writtenHash", "jsonl"],
+  ["hash", "csv"],
+] as const)("a batch with the record of an earlier release (%s, %s) takes added lines", async (hash, ending) => {
+  const file = `${out}.${ending}`;
+  await runOpen(rows("a", "c"), file);
+  const record = `${JSON.stringify({ version: 1, run: "r", input: rows("a", "c")[hash], lines: 2 })}\n`;
+  writeFileSync(`${file}.run`, record);
+  await expect(runOpen(rows("a", "b"), file)).rejects.toThrow("the input has changed");
+  expect(numberedAsBegun(file, rows("a", "c", "d")).lines.map(({ line }) => line)).toEqual([1, 2, 3]);
+  expect(await runOpen(rows("a", "b", "c"), file)).toEqual(["b:3"]);
+  expect(await runOpen(rows("a", "b", "c"), file)).toEqual([]);
+});

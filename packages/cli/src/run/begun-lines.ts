@@ -1,0 +1,73 @@
+/** Finds the tasks that a run already has in an input that may have more. A task is the same if its id and its body are the same. */
+import { existsSync, readFileSync } from "node:fs";
+import { parsedJson } from "@triad/protocol/words";
+import { parse } from "csv-parse/sync";
+import type { Batch, BatchLine } from "./batch-file.ts";
+import { readLines } from "./line-file.ts";
+
+/** What the record of a run says about its tasks. */
+export interface Begun {
+  /** SHA-256 of the input. */
+  readonly input: string;
+  readonly lines: number;
+  /** The lines of the tasks, unless they are 1, 2, 3 and so on. */
+  readonly at?: readonly number[];
+  /** One for each task. The first three releases did not write them. */
+  readonly digests?: readonly string[];
+}
+
+/** The run's tasks in its order, each with its number in the results. Undefined if one is missing or has changed. */
+export function begunLines(out: string, begun: Begun, batch: Batch): readonly BatchLine[] | undefined {
+  const numbered = (lines: readonly BatchLine[]): readonly BatchLine[] =>
+    lines.map((line, i) => ({ ...line, line: begun.at?.[i] ?? i + 1 }));
+  if (begun.input === batch.hash) return numbered(batch.lines);
+  if (begun.digests !== undefined) {
+    const found = matched(batch.lines, (line) => batch.digestOf(line), begun.digests);
+    return found && numbered(found);
+  }
+  if (begun.input === batch.fileHash) return batch.lines;
+  // Without digests, only the hash of the whole input can confirm that these are the run's tasks.
+  const confirmed = (lines: readonly BatchLine[] = []): readonly BatchLine[] | undefined => {
+    const { hash, writtenHash } = batch.hashesOf(lines);
+    if (begun.input === hash) return numbered(lines);
+    return begun.input === writtenHash ? lines : undefined;
+  };
+  return confirmed(batch.lines.slice(0, begun.lines)) ?? confirmed(linesWithResults(out, batch));
+}
+
+/** The line for each wanted key. Lines with the same key are taken in their order. */
+function matched(lines: readonly BatchLine[], keyOf: (line: BatchLine) => string, wanted: readonly string[]): BatchLine[] | undefined {
+  const byKey = Map.groupBy(lines.toReversed(), keyOf);
+  const found = wanted.flatMap((key) => byKey.get(key)?.pop() ?? []);
+  return found.length === wanted.length ? found : undefined;
+}
+
+interface Row {
+  readonly line?: unknown;
+  readonly id?: unknown;
+}
+
+/** The lines whose ids are in the results, with the numbers that they have there. */
+function linesWithResults(out: string, batch: Batch): readonly BatchLine[] | undefined {
+  const rows = resultsIn(out)
+    .map(({ line, id }) => ({ line: Number(line), id: String(id) }))
+    .filter(({ line }) => line > 0)
+    .sort((a, b) => a.line - b.line);
+  const ids = rows.map(({ id }) => id);
+  return matched(batch.lines, (line) => String(batch.task(line).id), ids)?.map((line, i) => ({ ...line, line: rows[i]?.line ?? 0 }));
+}
+
+/** Leaves out what it can't read. Damage is reported when the results are opened. */
+function resultsIn(out: string): readonly Row[] {
+  if (!existsSync(out)) return [];
+  const rows: Row[] = [];
+  let first = "";
+  readLines(out, (text) => {
+    first ||= text;
+    const value = parsedJson(text.trim());
+    if (typeof value === "object" && value !== null) rows.push(value as Row);
+  });
+  if (rows.length > 0) return rows;
+  const delimiter = /[,;\t|]/.exec(first)?.[0] ?? ",";
+  return parse<Row>(readFileSync(out), { bom: true, columns: true, delimiter, skip_records_with_error: true });
+}
