@@ -21,7 +21,7 @@ const PROBE_MS = 10;
 /** Without a commit for this long, the failover has failed. */
 const COMMIT_MS_MAX = 60_000;
 
-/** Time for the followers to begin to store checkpoints. The kill comes up to a second later, so that it meets backlogs of any length. */
+/** Time for the load to become steady. The kill comes up to a second later, so that it meets any moment between two checkpoints. */
 const BUSY_MS = 5_000;
 
 /** @param conversations kept busy meanwhile, by clients of the followers */

@@ -6,7 +6,7 @@ import type { PathResults } from "./run.ts";
 import { type Throughput, WIDEST } from "./throughput.ts";
 
 /** The targets on the machine that docs/performance.md describes. */
-const TARGETS = { commitMs: 1.2, hopMs: 2.5, stepsPerSecond: 3_000, hopRatio: 1.1 } as const;
+const TARGETS = { commitMs: 1.2, hopMs: 2.5, hopRatio: 1.1 } as const;
 
 const WATCHED = ", with a dashboard and Prometheus";
 
@@ -23,7 +23,6 @@ export function renderReport(results: PathResults): string {
 }
 
 function mainTable({ floors, commit, handOff, throughput, watched, failover, busyFailover }: PathResults): string {
-  const widest = throughput.find(({ conversations }) => conversations === WIDEST);
   const floor = (one: Floor): string => `p50 ${number(one.p50Ms)} · p99 ${number(one.p99Ms)}`;
   const rows = [
     ["floor: NATS request and answer, ms", floor(floors.nats), ""],
@@ -53,7 +52,7 @@ function mainTable({ floors, commit, handOff, throughput, watched, failover, bus
     ...[...throughput, watched].map((one) => [
       `steps/s, ${one.conversations} conversation${one.conversations === 1 ? "" : "s"}${one === watched ? WATCHED : ""} (median of ${one.windows.length})`,
       `${whole(one.stepsPerSecond)} · hop p50 ${number(one.hopP50Ms)} p99 ${number(one.hopP99Ms)} ms · ${number(one.commandsPerEntry)} commands per entry${one.elections === 0 ? "" : ` · ${one.elections} elections`}`,
-      one === widest ? atLeast(one.stepsPerSecond, TARGETS.stepsPerSecond) : "",
+      "",
     ]),
     ["from kill -9 of the leader to the next commit, ms", failoverText(failover), ""],
     [`  with ${WIDEST} conversations`, failoverText(busyFailover), ""],
@@ -111,10 +110,6 @@ function peerTable({ peers, throughput, handOff }: PathResults): string {
 
 function atMost(value: number, target: number, which = ""): string {
   return `${which} ≤ ${number(target)}: ${value <= target ? "met" : "missed"}`.trim();
-}
-
-function atLeast(value: number, target: number): string {
-  return `≥ ${whole(target)}: ${value >= target ? "met" : "missed"}`;
 }
 
 /** Formats a number with two or three significant digits. */

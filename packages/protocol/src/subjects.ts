@@ -26,7 +26,7 @@ export interface Subjects {
   raftAll(node: string): string;
   propose(node: string): string;
   read(node: string): string;
-  /** Requests of other coordinators for tasks. */
+  /** Requests of other coordinators for tasks. Only the third release uses it, like `checkpoint`. */
   task(node: string): string;
   chunk(node: string): string;
   /** Requests of the client API, and how much of their answers has been read. */

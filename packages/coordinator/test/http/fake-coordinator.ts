@@ -212,17 +212,6 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return this.task(id);
   }
 
-  /** How often a request has made the coordinator apply its backlog. */
-  catchUps = 0;
-
-  whenSettled(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  async catchUp(): Promise<void> {
-    this.catchUps++;
-  }
-
   async taskWhenEnded(id: string, waitMs: number, signal: AbortSignal): Promise<TaskView> {
     this.#called("taskWhenEnded", id, waitMs);
     const { task } = this.#find(id);

@@ -40,16 +40,6 @@ test("a submitted task gets the documented defaults, and empty requirements are 
   expect(lastCall()?.arguments).toEqual([{ input: "x", strategy: { kind: "ensemble", agents: 3, aggregate: "weighted" } }]);
 });
 
-test("a follower catches up for a reader, but not for the routes that programs and monitors use all the time", async () => {
-  h.api.addTask("t-lag");
-  const before = h.api.catchUps;
-  for (const path of ["/v1/tasks/t-lag", "/metrics", "/readyz", "/v1/cluster", "/v1/coordinators"]) await get(path);
-  await post("/v1/tasks", { input: "x" });
-  expect(h.api.catchUps).toBe(before);
-  await get("/v1/agents");
-  expect(h.api.catchUps).toBe(before + 1);
-});
-
 test("a task can be read, waited for and cancelled", async () => {
   h.api.addTask("t-read");
   taskView.parse((await get("/v1/tasks/t-read")).json());

@@ -1,14 +1,22 @@
 /** The recorded history of agents is bounded, however large the team is. */
 import { expect, test } from "vitest";
-import { AgentHistory } from "../../src/api/reads/agent-history.ts";
-import type { StepSummary } from "../../src/leader/event-summaries.ts";
+import { AgentHistory, type CommittedStep } from "../../src/api/reads/agent-history.ts";
 import type { HistoryReader } from "../../src/ports.ts";
 
 test("the history of a large team keeps the steps of the agents that worked last", () => {
   const agents = Array.from({ length: 3_000 }, (_, n) => `a${n}`);
   const reader = { team: () => ({ agents }) } as unknown as HistoryReader;
   const history = new AgentHistory(reader);
-  const stepOf = (agent: string): StepSummary => ["step", 1, 2, agent, "w", "finish", "c", "t", 1];
+  const stepOf = (agent: string): CommittedStep => ({
+    task: "t",
+    conversation: "c",
+    step: 1,
+    agent,
+    worker: "w",
+    outcome: "finish",
+    startedAt: 1,
+    finishedAt: 2,
+  });
   const keeps = (agent: string): boolean => history.view(agent).steps.length > 0;
   for (const agent of agents) {
     history.note(stepOf(agent));

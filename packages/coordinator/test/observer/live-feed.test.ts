@@ -31,7 +31,6 @@ function feedOf() {
       timers.push(run);
       return () => undefined;
     },
-    follow: () => () => undefined,
     rowOf: (task) => {
       asked.push(task);
       return row(task);

@@ -2,7 +2,6 @@
 import type { Sample, TaskRow } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { Observer } from "../../src/api/reads/observer.ts";
-import { summariesOf } from "../../src/leader/event-summaries.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import type { AppliedNotice } from "../../src/leader/replica.ts";
 import { fenceOf, finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
@@ -41,8 +40,7 @@ function observed({ startedAt = 0, state = new ObservedState() } = {}) {
     }),
     ...{ waiting: () => undefined },
     clock: { monotonicMs: () => 0, wallMs: () => nowMs, schedule, soon: unasked },
-    follow: () => () => undefined,
-    onAdvanced: (listener) => {
+    onApplied: (listener) => {
       tell = listener;
       return () => undefined;
     },
@@ -52,9 +50,9 @@ function observed({ startedAt = 0, state = new ObservedState() } = {}) {
   const apply = (...commands: Parameters<ObservedState["apply"]>[0]): void => {
     const at = log.at ?? nowMs;
     const { events } = state.apply(commands, at);
-    tell({ index: state.index, events, summaries: summariesOf(events, state), at });
+    tell({ index: state.index, events, at });
   };
-  const restore = (): void => tell({ index: state.index, events: [], summaries: [], at: 0, restored: true });
+  const restore = (): void => tell({ index: state.index, events: [], at: 0, restored: true });
   return { state, observer, apply, tick, log, restore };
 }
 

@@ -50,7 +50,7 @@ describe("a coordinator whose state is replaced by a snapshot", () => {
     behind.replica.onApplied((notice) => notices.push(notice));
     restore(behind, from);
     await Promise.all([waited, ended]);
-    expect(notices).toEqual([{ index: from.state.applied.index, events: [], summaries: [], at: 0, restored: true }]);
+    expect(notices).toEqual([{ index: from.state.applied.index, events: [], at: 0, restored: true }]);
   });
 
   it("forgets the checkpoints of its old state", async () => {

@@ -51,7 +51,7 @@ export class Metrics {
   readonly logBytes: Gauge = this.#gauge("triad_log_bytes", "Bytes of the log's files.");
   readonly snapshots: EventCounter;
   readonly checkpoints: EventCounter = new EventCounter(
-    this.#labelled("triad_checkpoints_total", "Checkpoints of the state: computed here, or stored as the leader computed them.", "event"),
+    this.#labelled("triad_checkpoints_total", "Checkpoints of the state. All count as `computed`; `stored` stays at 0.", "event"),
     ["computed", "stored"],
   );
 

@@ -18,7 +18,7 @@ export function serviceMetrics(metrics: Metrics): ServiceMetrics {
     tasksRunning: (count) => metrics.tasksRunning.set(count),
     applied: (index) => metrics.raftAppliedIndex.set(index),
     fencedWrite: () => metrics.fencedWrites.inc(),
-    checkpoint: (how) => metrics.checkpoints.inc(how),
+    checkpoint: () => metrics.checkpoints.inc("computed"),
     negotiated: (agreement, rejected, secantSquare) => {
       metrics.negotiationDisagreement.set(1 - agreement);
       secantMax = Math.max(secantMax, Math.sqrt(secantSquare));
