@@ -6,25 +6,23 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { FEATURE_LEVEL } from "@triad/protocol";
 import { eventually, freePorts, KEEP_COMPILED_CODE, marked, markedEnvironment, strike } from "@triad/testkit";
 import { afterAll, describe, expect, it } from "vitest";
-import { unmeant } from "../released/store/meant.ts";
 import { START_MS } from "./support/orders-cluster.ts";
 
 const root = resolve(import.meta.dirname, "../..");
 const store = join(root, "test/released/store");
 const archives = globSync("*.tar.zst", { cwd: store }).toSorted();
-/** More data of the second release, which may lie beside the checkout. `scripts/test released` opens all of it. */
+/** More data of each release, which may lie beside the checkout. `scripts/test released` opens all of it. */
 const beside = resolve(root, "../shared/release");
-const isWhole = process.env["TRIAD_TEST_RELEASE"] !== undefined;
-const MORE = ["released-b9559bf-a.tar.zst", ...(isWhole ? [] : ["--only", "dev"])] as const;
-/**
- * In that release, `triad dev` ignored the settings for retention. So its folders would lose their keys after a day, and their tasks after a week. The check
- * removes variables of Triad from the environment, so each process sets them itself.
- */
-const KEEP_ALL = "--import=data:text/javascript,process.env.TRIAD_RETENTION=process.env.TRIAD_KEY_TTL='3650d'";
+const isWhole = process.env["TRIAD_TEST_RELEASED"] !== undefined;
+/** The arguments of each check there. */
+const MORE: readonly (readonly [string, ...string[]])[] = isWhole
+  ? [["released-a.tar.zst"], ["released-b9559bf-a.tar.zst"], ["released-833c77cc-a.tar.zst"]]
+  : [["released-833c77cc-a.tar.zst", "--only", "dev"]];
 /** Otherwise one archive of each release. */
-const opened = archives.filter((name) => isWhole || (name.startsWith("work-") && (!existsSync(beside) || !name.includes("b9559bf"))));
+const opened = archives.filter((name) => isWhole || (name.startsWith("work-") && (!existsSync(beside) || !name.includes("833c77cc"))));
 /** By the mark of their processes. */
 const checks = new Map<string, ChildProcess>();
 
@@ -46,10 +44,7 @@ async function saidOf(
 ): Promise<{ readonly said: string; readonly left: readonly number[] }> {
   const mark = randomUUID();
   const args = [join(folder, "check.ts"), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
-  const env = markedEnvironment(
-    mark,
-    folder === beside ? { ...KEEP_COMPILED_CODE, NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} ${KEEP_ALL}` } : {},
-  );
+  const env = markedEnvironment(mark, folder === beside ? KEEP_COMPILED_CODE : {});
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   checks.set(mark, child);
   let said = "";
@@ -58,14 +53,16 @@ async function saidOf(
 }
 
 describe("the stored data of a released version", () => {
-  it("exists for at least two versions", () => expect(archives.length).toBeGreaterThanOrEqual(2));
+  it("exists for each released feature level", () =>
+    expect(archives.filter((name) => name.startsWith("work-"))).toHaveLength(FEATURE_LEVEL));
 
   it.concurrent.each(opened)("can be opened and continued: %s", async (archive) => {
     expect(await saidOf(store, archive)).toEqual({ said: expect.stringMatching(/^\d{2,} passed, 0 failed\n$/), left: [] });
   });
 
-  it.runIf(existsSync(beside)).concurrent("can be opened and continued, with calls, schedules and questions", async () => {
-    const { said, left } = await saidOf(beside, ...MORE);
-    expect([said, unmeant(said), left]).toEqual([expect.stringMatching(/^\d{2,} passed, \d+ failed$/m), [], []]);
+  it.runIf(existsSync(beside)).concurrent.for(MORE)("can be opened and continued, with work of every kind: %s", async (more, test) => {
+    // Besides the last line, the check prints one for each folder, and one for each failure.
+    const said = test.expect.stringMatching(/^(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/);
+    test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
   });
 });

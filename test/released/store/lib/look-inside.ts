@@ -1,5 +1,5 @@
 /**
- * Inspects stored data with the code of the release that wrote it, to verify that it contains what it should. Only for `make.ts`, because other
+ * Inspects stored data with the code of the release that wrote it, to verify that it contains what it should. Only for `make.ts`, because earlier
  * releases don't have the same files.
  */
 import { cpSync } from "node:fs";
@@ -27,7 +27,7 @@ export async function lookInside(checkout: string, data: string, folder: string)
   const source = join(checkout, "packages/coordinator/src");
   const load = (file: string): Promise<Any> => import(pathToFileURL(join(source, file)).href);
   const { readLog } = await load("offline.ts");
-  const { StateStore } = await load("adapters/store/state-store.ts");
+  const { StateStore } = await load("log/disk/state-store.ts");
   const found: Found[] = [];
   for (const id of ["c1", "c2", "c3"]) {
     const { firstIndex, lastIndex } = readLog(join(folder, id, "log"));
