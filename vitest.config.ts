@@ -12,6 +12,9 @@ const PROCESSES = ["**/test/cluster.test.ts", "packages/agent-worker/test/worker
 /** Experiments and scored runs, which are no part of the product: `scripts/test experiments`. */
 const EXPERIMENTS = ["research/experiments/test/**/*.test.ts", "research/solver/test/integration/**/*.test.ts"];
 
+/** Upgrades from releases before the previous one: `scripts/test released`. */
+const RELEASED = ["test/released/*.test.ts"];
+
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
@@ -28,7 +31,7 @@ const ORDER = [
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
-  ...["path", "busy", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "doors"],
+  ...["path", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "doors"],
 ];
 
 class InOrder extends BaseSequencer {
@@ -69,7 +72,7 @@ export default defineConfig({
             env,
             experimental,
             include: ALL,
-            exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS],
+            exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED],
             // Each further one would load and optimize the same code again. `scripts/test` runs the tarballs beside them.
             maxWorkers: 2,
             execArgv: LARGE_HEAP,
@@ -92,6 +95,7 @@ export default defineConfig({
           isolate: false,
         },
       },
+      { test: { ...timeouts, name: "released", experimental, include: RELEASED, maxWorkers: 1, sequence: { groupOrder: 4 } } },
       { test: { ...timeouts, name: "mutants", include: MUTANTS, maxWorkers: 2, sequence: { groupOrder: 2 } } },
       { test: { ...timeouts, name: "experiments", include: EXPERIMENTS, maxWorkers: 1, sequence: { groupOrder: 3 } } },
     ],

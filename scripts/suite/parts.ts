@@ -113,15 +113,11 @@ const acceptance: Part = {
 
 const released: Part = {
   name: "released",
-  does: "only if named: upgrades from the first release, and opens all stored data in ../shared/release; takes some minutes",
+  does: "only if named: upgrades from each release, and opens all stored data in ../shared/release; takes some minutes",
   onRequest: true,
   run: (root) => {
-    process.env["TRIAD_TEST_RELEASE"] = "ebfefac";
-    return vitest(
-      root,
-      ["processes"],
-      ["upgrade", "stored-data"].map((name) => `test/integration/${name}.test.ts`),
-    );
+    const files = ["test/integration/upgrade.test.ts", "test/integration/stored-data.test.ts", "test/released/"];
+    return vitest(root, ["processes", "released"], files, { TRIAD_TEST_RELEASED: "all" });
   },
 };
 

@@ -1,8 +1,8 @@
 /**
- * Tests an upgrade from a release, one process at a time, under load and with kills. While the feature level stays, a downgrade works. After the level was
- * raised, the release refuses the data and does no harm. `scripts/test released` repeats this with each earlier release, which TRIAD_TEST_RELEASE names.
+ * Tests an upgrade from the previous release, one process at a time, under load and with kills. While the feature level stays, a downgrade works. After the
+ * level was raised, the release refuses the data and does no harm. test/released/far-upgrade.test.ts has the earlier releases.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { FEATURE_LEVEL } from "@triad/protocol";
 import { type CliResult, eventually, runCli, strike, TestCluster } from "@triad/testkit";
@@ -15,14 +15,8 @@ import { Orders, START_MS, teamFile } from "./support/orders-cluster.ts";
 const RESTART_MS = 200_000;
 const HOPS = 3;
 const COORDINATORS = ["c1", "c2", "c3"];
-/** The releases with their feature levels, and what they say to a folder of a newer level. */
-const RELEASES = {
-  ebfefac: { level: 0, refusal: "was written in format 4" },
-  b9559bf: { level: 1, refusal: "only supports levels up to 1" },
-  "833c77cc": { level: 2, refusal: "only supports levels up to 2" },
-} as const;
-const release = (process.env["TRIAD_TEST_RELEASE"] ?? "833c77cc") as keyof typeof RELEASES;
-const { level: LEVEL, refusal } = RELEASES[release];
+const RELEASE = "833c77cc";
+const LEVEL = FEATURE_LEVEL - 1;
 
 let installation: Installation;
 let cluster: TestCluster;
@@ -32,15 +26,13 @@ let ledger: Ledger;
 const accepted: string[] = [];
 
 beforeAll(async () => {
-  installation = new Installation(release);
+  installation = new Installation(RELEASE);
   await installation.prepare();
   ledger = new Ledger();
   const team = installation.add(teamFile("orders"));
-  // The first release does not support limits for a model.
-  writeFileSync(team, readFileSync(team, "utf8").replace('"limited", { concurrency: 2 }', '"limited"'));
   cluster = await TestCluster.start({ main: installation.main, team, env: { ...installation.env, TRIAD_HOLD_LEVEL: "1" } });
   orders = new Orders(cluster);
-  if (LEVEL > 0) await triad("level", "raise"); // to the release's own level, where a new cluster arrives by itself if nobody holds it
+  await triad("level", "raise"); // to the release's own level, where a new cluster arrives by itself if nobody holds it
 }, START_MS);
 
 afterAll(async () => {
@@ -91,16 +83,10 @@ it("an upgrade of one process at a time loses no task, although a coordinator an
     await triad("restart", "c3", "w1", "w2");
   });
   expect(await levels()).toEqual([LEVEL, FEATURE_LEVEL, FEATURE_LEVEL, FEATURE_LEVEL]);
-  // Voting still works as before. Options that a leader of the first release would not know are refused at its level.
-  const strategy = { kind: "ensemble", agents: 3, aggregate: "majority" };
-  expect(await orders.run("voting", {}, { strategy })).toMatchObject({ status: "completed", output: "right" });
-  const body = { input: "{}", requires: { voting: 1 }, strategy: { ...strategy, moreThan: 0.5 } };
-  expect((await cluster.ask("POST", "/v1/tasks", { body })).status).toBe(LEVEL === 0 ? 501 : 202);
 });
 
 it("a downgrade to the released version works until the feature level is raised, and so does a new upgrade", async () => {
-  // The first release can't tell the level of another coordinator, so all of them go back to it.
-  const majority = LEVEL === 0 ? COORDINATORS : COORDINATORS.slice(0, 2);
+  const majority = COORDINATORS.slice(0, 2);
   await working(async () => {
     installation.install("released");
     await triad("restart", ...majority);
@@ -119,7 +105,7 @@ it("the released version refuses a folder of the raised level without changing i
   const before = readFileSync(identity, "utf8");
   installation.install("released");
   strike(follower.pid, "SIGKILL");
-  await eventually("the release refuses the folder", () => orders.log(follower.id).includes(refusal));
+  await eventually("the release refuses the folder", () => orders.log(follower.id).includes(`only supports levels up to ${LEVEL}`));
   expect(readFileSync(identity, "utf8")).toBe(before);
   // Workers and commands of the release still work with the other coordinators.
   for (const { id } of (await cluster.view()).workers.filter(({ state }) => state === "up")) await cluster.killWorker(id);

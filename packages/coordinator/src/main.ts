@@ -9,6 +9,7 @@ import { startCoordinator } from "./node.ts";
 export type { CoordinatorOptions, CoordinatorPeer } from "./config.ts";
 export { LocalNats } from "./nats/local-nats.ts";
 export { type JoinedCluster, type JoinOptions, joinCluster, mustJoin, readJoined } from "./node/joining.ts";
+export { assertServed } from "./node/open-folder.ts";
 export { type CoordinatorNode, startCoordinator } from "./node.ts";
 
 /** Exit code after a fatal error. Not 0, so that a supervisor restarts the process. */

@@ -17,7 +17,7 @@ import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { type ClusterPlan, writePlan } from "./plan.ts";
-import { clusterView, coordinatorReady } from "./readiness.ts";
+import { askToRaise, clusterView, coordinatorReady } from "./readiness.ts";
 
 /** Elections and the first registration take a second or two. The rest is for slow machines and large teams. */
 const READY_MS_MAX = 90_000;
@@ -111,6 +111,7 @@ async function whatIsMissing(
   for (const [index, { id }] of coordinators.entries()) {
     if (ready[index] !== true) missing.push({ what: `${id} is not ready`, logFile: child(id)?.logFile ?? "" });
   }
+  if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true) await raiseIfUnserved(coordinators[0]?.http ?? "", token);
   if (missing.length > 0) return missing;
   // Compared by pid, because a view may still list workers of an earlier run. All coordinators must see the workers, because a
   // client may ask any of them first.
@@ -127,6 +128,13 @@ async function whatIsMissing(
   if (missing.length === 0 && absent.size === 0 && plan.holdLevel !== true && views.some((view) => view !== undefined && willRise(view)))
     missing.push({ what: "the feature level is not raised yet", logFile: child(coordinators[0]?.id ?? "")?.logFile ?? "" });
   return missing;
+}
+
+/** L1: old data would wait for every coordinator before it takes commands. If the request fails, the next look repeats it. */
+async function raiseIfUnserved(base: string, token: string | undefined): Promise<void> {
+  const view = await clusterView(base, token);
+  const { SERVED_LEVEL_MIN } = await import("@triad/protocol");
+  if (view !== undefined && view.leader !== null && (view.level ?? 0) < SERVED_LEVEL_MIN) await askToRaise(base, token);
 }
 
 /**

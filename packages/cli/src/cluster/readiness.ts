@@ -31,6 +31,16 @@ export const clusterView = (base: string, token: string | undefined): Promise<Cl
 export const membersView = (base: string, token: string | undefined): Promise<ClusterMembersView | undefined> =>
   ask(`${base}/v1/coordinators`, token);
 
+/** Asks for a higher feature level. The caller sees in the cluster's view whether it rose. */
+export async function askToRaise(base: string, token: string | undefined): Promise<void> {
+  const headers = { "content-type": "application/json", ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
+  try {
+    await (await fetch(`${base}/v1/cluster/level`, { method: "POST", headers, body: "{}", signal: AbortSignal.timeout(LOOK_MS) })).text();
+  } catch {
+    // no answer in time, as for any other question here
+  }
+}
+
 async function ask<T>(url: string, token: string | undefined): Promise<T | undefined> {
   const answer = await look(url, token);
   if (answer?.status !== 200) return undefined;

@@ -2,7 +2,7 @@
  * `triad restart`: restarts the cluster's processes one by one and waits for each replacement, while work continues. This is how you upgrade: install the new
  * version's files first, and every restarted process runs them.
  */
-import { TriadError } from "@triad/protocol/words";
+import { SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
 import { clusterView, coordinatorReady } from "../cluster/readiness.ts";
@@ -35,6 +35,7 @@ export async function runRestart(names: readonly string[], flags: { readonly dat
   }
   const chosen = names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
   const plan = readPlan(files);
+  await assertServed(plan);
   const restarted = await withProgress(`restarting ${chosen.length} processes, one at a time`, async (say) => {
     const done: Restarted[] = [];
     for (const child of await inOrder(chosen, plan)) done.push(await replace(child, files, plan, say));
@@ -54,7 +55,17 @@ function childrenOf(files: ClusterFiles): readonly ChildState[] {
   return state.children.filter(({ kind, stopping }) => kind !== "nats" && !stopping);
 }
 
-/** Coordinators first, because workers of any version can talk to them. The leader last of these, so that leadership moves only once. */
+/** A process of this version would not work with the others, so none is stopped. */
+async function assertServed(plan: ClusterPlan): Promise<void> {
+  const views = await Promise.all(plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())));
+  const levels = views.flatMap((view) => (view === undefined || view.leader === null ? [] : [view.level ?? 0]));
+  const level = Math.max(...levels);
+  if (levels.length === 0 || level >= SERVED_LEVEL_MIN) return;
+  const message = `the cluster is at feature level ${level}, and this version can join it only from level ${SERVED_LEVEL_MIN} on; nothing was restarted. Stop it once with \`triad down\`, then run \`triad up\`. To upgrade without a pause, go one release at a time`;
+  throw new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN });
+}
+
+/** Coordinators first, because workers of the previous version can talk to them. The leader last of these, so that leadership moves only once. */
 async function inOrder(children: readonly ChildState[], plan: ClusterPlan): Promise<readonly ChildState[]> {
   let leader: string | null = null;
   for (const { http } of plan.identity.coordinators) leader ??= (await clusterView(http, apiToken()))?.leader ?? null;

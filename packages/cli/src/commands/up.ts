@@ -40,8 +40,15 @@ const EXIT_INTERRUPTED = 130;
 /** From this number on, the kernel picks ports for outgoing connections and for a `startTriad` without a port. */
 const KERNEL_PORTS = 32_768;
 
+/** Refuses data whose level can't be held, before anything in its folder is changed. */
+async function assertHoldable(files: ClusterFiles): Promise<void> {
+  const { assertServed } = await import("@triad/coordinator/main");
+  for (const { id } of files.readIdentity()?.coordinators ?? []) assertServed({ dataDir: files.storeFolder(id), holdLevel: true });
+}
+
 export async function runUp(flags: UpFlags): Promise<number> {
   const { files, token, grown, ...wanted } = await settingsOf(flags);
+  if (wanted.holdLevel) await assertHoldable(files);
   const { kept, ...checked } = await preflight({ ...wanted, token }, files);
   let { plan } = checked;
   using interrupted = interruptions();

@@ -1,11 +1,15 @@
 /** Opens a coordinator's folder, and checks the applied state before it is opened. */
+import { existsSync } from "node:fs";
+import { SERVED_LEVEL_MIN } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { CoordinatorOptions } from "../config.ts";
 import { type DataDir, openDataDir } from "../log/disk/data-dir.ts";
+import { readIdentity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
 import { nextStateFolder, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { heldTooLow } from "../rules/released/older-levels.ts";
 import { endJoining } from "./joining.ts";
 import type { NodeClock } from "./node-clock.ts";
 
@@ -21,7 +25,14 @@ export function checkStates(dataDir: string, logBase: number, log: Logger): void
   if ((readCheckpoint(stateFolder(dataDir))?.index ?? 0) < logBase) check(nextStateFolder(dataDir));
 }
 
+/** Refuses a folder that this version could serve only by raising a level that is held. Nothing in it is changed. */
+export function assertServed({ dataDir, holdLevel }: Pick<CoordinatorOptions, "dataDir" | "holdLevel">): void {
+  const identity = holdLevel === true && existsSync(dataDir) ? readIdentity(new NodeDisk(), dataDir) : undefined;
+  if (identity !== undefined && (identity.level ?? 0) < SERVED_LEVEL_MIN) throw heldTooLow(identity.level ?? 0, dataDir);
+}
+
 export function openFolder(options: CoordinatorOptions, clock: NodeClock, onFatal: (error: Error) => void): DataDir {
+  assertServed(options);
   const { cluster, node, raftId } = options;
   const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort((a, b) => a - b);
   const confState = { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
@@ -33,7 +44,7 @@ export function openFolder(options: CoordinatorOptions, clock: NodeClock, onFata
     schedule: (afterMs, run) => clock.schedule(afterMs, run),
     onFatal,
     ...(options.logSegmentBytes === undefined ? {} : { segmentBytes: options.logSegmentBytes }),
-    bootstrap: options.bootstrap ? { cluster, node, raftId, confState } : undefined,
+    bootstrap: options.bootstrap ? { cluster, node, raftId, confState, level: SERVED_LEVEL_MIN } : undefined,
   });
   endJoining(options.dataDir);
   return opened;

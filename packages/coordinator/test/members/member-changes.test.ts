@@ -1,4 +1,5 @@
 /** How a leader handles requests about the members: which changes it makes, in which order, and which it refuses. */
+import { FEATURE_LEVEL } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { MemberChanges, type MemberChangesPorts } from "../../src/leader/members/member-changes.ts";
 import { encodeConfChange } from "../../src/raft/conf-change-codec.ts";
@@ -11,7 +12,14 @@ const LAST = 10_000;
 function leader(count: number) {
   const ids = Array.from({ length: count }, (_, i) => i + 1);
   const directory = { applied: firstMembers(ids.map((n) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://c${n}` }))) };
-  const now = { leads: true, level: 1, handedOver: 0, silent: new Set<number>(), match: new Map<number, number>(), turn: () => undefined };
+  const now = {
+    leads: true,
+    level: FEATURE_LEVEL,
+    handedOver: 0,
+    silent: new Set<number>(),
+    match: new Map<number, number>(),
+    turn: () => undefined,
+  };
   const clock = {
     monotonicMs: () => 0,
     wallMs: () => 0,
@@ -139,9 +147,9 @@ describe("a coordinator that is to be removed", () => {
     expect([now.handedOver, roles()]).toEqual([1, ["c1", "c2", "c3"]]);
   });
 
-  it("stays while a coordinator may run an earlier version, and no other can join", async () => {
-    const { now, join, remove } = leader(3);
+  it("stays below the served feature levels", async () => {
+    const { now, remove } = leader(3);
     now.level = 0;
-    for (const answer of [await join(4), await remove("c2")]) expect(answer).toEqual(refusal("TRIAD_LEVEL_TOO_LOW"));
+    expect(await remove("c2")).toEqual(refusal("TRIAD_LEVEL_TOO_LOW"));
   });
 });

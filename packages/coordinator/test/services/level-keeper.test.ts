@@ -1,10 +1,10 @@
-/** When a new cluster's level is settled, so that its first tasks follow the newest rules, and when a level may rise. */
-import { FEATURE_LEVEL, type LevelStatus } from "@triad/protocol";
+/** When a level may rise, when it is settled, and what a cluster below the served levels does. */
+import { FEATURE_LEVEL, type LevelStatus, SERVED_LEVEL_MIN, type TriadError } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { LevelKeeper } from "../../src/leader/cluster-status/level-keeper.ts";
 
 function keeper(others: readonly (Partial<LevelStatus> | undefined)[]) {
-  const now = { ms: 0, level: FEATURE_LEVEL - 1 };
+  const now = { ms: 0, level: FEATURE_LEVEL - 1, isEmpty: false, isCaughtUp: true };
   const schedule = (delayMs: number, run: () => void) => {
     now.ms += delayMs;
     queueMicrotask(run);
@@ -17,8 +17,27 @@ function keeper(others: readonly (Partial<LevelStatus> | undefined)[]) {
   }));
   const raised: number[] = [];
   const raise = (level: number): boolean => raised.push(level) > 0;
-  const levels = new LevelKeeper({ clock, holds: false, level: () => now.level, raise, coordinators: () => all });
-  return { levels, now, all, raised };
+  const stopped: TriadError[] = [];
+  const warned: string[] = [];
+  const levels = new LevelKeeper({
+    clock,
+    holds: false,
+    level: () => now.level,
+    isEmpty: () => now.isEmpty,
+    isCaughtUp: () => now.isCaughtUp,
+    raise,
+    coordinators: () => all,
+    warn: (message) => void warned.push(message),
+    stop: (error) => void stopped.push(error),
+  });
+  return { levels, now, all, raised, stopped, warned };
+}
+
+function passed(others: Parameters<typeof keeper>[0], state: Partial<ReturnType<typeof keeper>["now"]>): ReturnType<typeof keeper> {
+  const one = keeper(others);
+  Object.assign(one.now, state);
+  one.levels.pass();
+  return one;
 }
 
 test("the level is settled when it has risen, or after two seconds", () => {
@@ -59,4 +78,34 @@ test("the level rises in one step to the highest one that all coordinators suppo
   mixed.now.ms = 10_000;
   mixed.levels.pass();
   expect([fresh.raised, mixed.raised]).toEqual([[FEATURE_LEVEL], [FEATURE_LEVEL - 1]]);
+});
+
+test("a new cluster needs only a majority to start at the newest level, or at the previous one if that is held", () => {
+  const raised = (...others: Parameters<typeof keeper>[0]): readonly number[] => passed(others, { level: 0, isEmpty: true }).raised;
+  expect(raised({}, undefined)).toEqual([FEATURE_LEVEL]);
+  expect(raised({ holds: true }, undefined)).toEqual([SERVED_LEVEL_MIN]);
+  expect(raised(undefined, undefined)).toEqual([]);
+});
+
+test("old data waits for every coordinator and says so, and a request takes it to the lowest served level without a lost one", () => {
+  const { levels, raised, warned } = passed([{}, undefined], { level: 1, ms: 60_000 });
+  levels.pass();
+  expect([raised, levels.isSettled]).toEqual([[], false]);
+  expect(warned).toEqual([levels.refusal()?.message]);
+  expect(warned[0]).toMatch(/start c3 with this version.*triad level raise/);
+  expect(passed([{ asks: true }, undefined], { level: 1 }).raised).toEqual([SERVED_LEVEL_MIN]);
+  expect(passed([{ asks: true }, undefined], { level: SERVED_LEVEL_MIN }).raised).toEqual([]);
+});
+
+test.each([
+  [{ supports: SERVED_LEVEL_MIN - 1 }, "Stop all coordinators once"],
+  [{ supports: SERVED_LEVEL_MIN, holds: true }, "Start without --hold-level"],
+])("below the served levels, a coordinator that meets one with %j stops and raises nothing", (other, way) => {
+  expect(passed([other, {}], { level: 1 })).toMatchObject({
+    raised: [],
+    stopped: [{ code: "TRIAD_LEVEL_TOO_LOW", message: expect.stringContaining(way) }],
+  });
+  // Its own level may only lag behind the cluster's.
+  expect(passed([other, {}], { level: 1, isCaughtUp: false }).stopped).toEqual([]);
+  expect(passed([other, {}], { level: SERVED_LEVEL_MIN }).stopped).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /** The propose path and the leader's duties, step by step. */
-import { type DispatchItem, decodeDispatchBody, type Heartbeat, type Json, limits } from "@triad/protocol";
+import { type DispatchItem, decodeDispatchBody, FEATURE_LEVEL, type Heartbeat, type Json, limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
 import { keys } from "../../src/rules/state/keys.ts";
@@ -35,6 +35,7 @@ function heartbeat(one: SingleCoordinator, worker: string, more: Partial<Heartbe
     threads: 2,
     inFlight: 0,
     lagMs: 0,
+    level: FEATURE_LEVEL,
     ...more,
   };
 }
@@ -499,4 +500,15 @@ describe("followers", () => {
     one.stepDown();
     expect(one.replica.followersMayWait).toBe(false);
   });
+});
+
+it("a worker that is more than one release older loses its steps and can't register, until it runs a newer version", async () => {
+  const one = await led();
+  const again = registerWorker("w1", "b2");
+  one.replica.heartbeat(heartbeat(one, "w1", { level: 1 }));
+  one.release();
+  expect(one.state.worker("w1")?.state).toBe("down");
+  expect(one.replica.outdated.refusal("w1", again)).toMatchObject({ outcome: "refused", code: "TRIAD_LEVEL_TOO_LOW" });
+  one.replica.heartbeat(heartbeat(one, "w1", { level: FEATURE_LEVEL - 1, token: 0 }));
+  expect(one.replica.outdated.refusal("w1", again)).toBeUndefined();
 });

@@ -1,13 +1,16 @@
 /**
- * Raises the cluster's feature level to the highest one that every coordinator supports, in one step. So a new cluster is at the newest level with its first
- * entry. Until a level is raised, a coordinator can go back to the previous version.
+ * Raises the cluster's feature level to the highest one that every coordinator supports, in one step. Until then, a coordinator can go back to the previous
+ * version. Below SERVED_LEVEL_MIN, the cluster takes no commands.
  *
- * - The level rises only if every coordinator was heard from lately and supports it.
- * - If an operator holds the level, it rises only on request.
+ * - The level rises only if every coordinator was heard from lately and supports it. If an operator holds the level, it rises only on request.
+ * - A new cluster has nothing to go back to, so a majority is enough. If its level is held, it gets the one of the previous version.
+ * - Below the served levels, a request needs only a majority. Otherwise a lost coordinator could never be replaced.
+ * - Below the served levels, this coordinator stops if the level is held, or if another one runs a version that can't go up with it.
  * - Only the state tells whether the level was raised, so a lost entry is simply proposed again.
  */
-import { FEATURE_LEVEL, type LevelStatus, TriadError, untilAnswered } from "@triad/protocol";
+import { FEATURE_LEVEL, type LevelStatus, SERVED_LEVEL_MIN, TriadError, untilAnswered } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
+import { heldTooLow } from "../../rules/released/older-levels.ts";
 
 /** Wait this long before proposing the same level again. The first entry may still be on its way. */
 const AGAIN_MS = 2_000;
@@ -21,18 +24,24 @@ const SETTLE_MS = 2_000;
 export interface LevelKeeperPorts {
   readonly clock: Clock;
   readonly holds: boolean;
-  /** Default: FEATURE_LEVEL. */
-  readonly supports?: () => number;
   readonly level: () => number;
+  /** Whether this coordinator has applied what earlier leaders committed. Until then, its level may be behind the cluster's. */
+  readonly isCaughtUp: () => boolean;
+  /** Whether the cluster has never taken a command. */
+  readonly isEmpty: () => boolean;
   /** If this coordinator leads, proposes this level. */
   readonly raise: (level: number) => boolean;
   readonly coordinators: () => readonly { readonly id: string; readonly levels: LevelStatus | undefined }[];
+  readonly warn: (message: string) => void;
+  /** Ends this coordinator. */
+  readonly stop: (error: TriadError) => void;
 }
 
 export class LevelKeeper {
   private readonly ports: LevelKeeperPorts;
   private asks = false;
   private askedMs = Number.NEGATIVE_INFINITY;
+  private warned = "";
 
   private readonly startedMs: number;
 
@@ -41,47 +50,103 @@ export class LevelKeeper {
     this.startedMs = ports.clock.monotonicMs();
   }
 
-  /** False shortly after the start, while the level may still rise. This way the first tasks of a new cluster follow the newest rules. */
+  /** False below the served levels, and shortly after the start while the level may still rise. This way the first tasks follow the newest rules. */
   get isSettled(): boolean {
-    const { clock, level, coordinators } = this.ports;
+    const { clock, level } = this.ports;
+    if (level() < SERVED_LEVEL_MIN) return false;
     if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.startedMs >= SETTLE_MS) return true;
-    return coordinators().some(({ levels }) => levels !== undefined && (levels.holds || levels.supports <= level()));
+    return this.heard().some(({ holds, supports }) => holds || supports <= level());
   }
 
   /** What this coordinator reports about its own feature levels. */
   get own(): LevelStatus {
-    return { supports: this.ports.supports?.() ?? FEATURE_LEVEL, holds: this.ports.holds, asks: this.asks };
+    return { supports: FEATURE_LEVEL, holds: this.ports.holds, asks: this.asks };
+  }
+
+  /** Why the cluster takes no commands, if its level is the reason. */
+  refusal(): TriadError | undefined {
+    const { level, coordinators } = this.ports;
+    if (!this.isUnserved) return undefined;
+    const silent = coordinators().flatMap(({ id, levels }) => (levels === undefined ? [id] : []));
+    const way =
+      silent.length === 0
+        ? "Try again in a moment."
+        : `That needs every coordinator, so start ${silent.join(" and ")} with this version. If a coordinator is lost, run \`triad level raise\`, and then replace it.`;
+    const message = `The cluster is at feature level ${level()}, and takes commands once it has risen to level ${SERVED_LEVEL_MIN} or higher. ${way}`;
+    return new TriadError("TRIAD_NO_LEADER", message, { level: level(), silent });
   }
 
   /** Call this several times a second. */
   pass(): void {
-    const { clock, level, raise, coordinators } = this.ports;
+    const { clock, level, raise } = this.ports;
     if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.askedMs < AGAIN_MS) return;
-    const all = coordinators().map(({ levels }) => levels);
-    const isHeld = all.some((levels) => levels?.holds === true) && !all.some((levels) => levels?.asks === true);
-    if (isHeld || this.behind().length > 0) return;
-    if (raise(Math.min(...all.map((levels) => levels?.supports ?? 0)))) this.askedMs = clock.monotonicMs();
+    const target = this.target();
+    if (target <= level()) this.explain();
+    else if (raise(target)) this.askedMs = clock.monotonicMs();
   }
 
-  /** Raises the level to the newest one, even if an operator holds it. Throws TRIAD_LEVEL_BLOCKED if some coordinator does not support it. */
+  /**
+   * Raises the level to the newest one, even if an operator holds it. Throws TRIAD_LEVEL_BLOCKED if some coordinator does not support it, unless the cluster
+   * has at least reached a served level by this request.
+   */
   async raiseAll(): Promise<number> {
     const { clock, level } = this.ports;
     const startedMs = clock.monotonicMs();
+    const wanted = level() < SERVED_LEVEL_MIN ? SERVED_LEVEL_MIN : FEATURE_LEVEL;
     this.asks = true;
     try {
       return await untilAnswered({
         clock,
         withinMs: RAISE_MS,
         ask: async () => {
-          if (level() >= FEATURE_LEVEL) return { kind: "answer", value: level() };
+          if (level() >= wanted) return { kind: "answer", value: level() };
           const behind = this.behind();
-          if (behind.length > 0 && clock.monotonicMs() - startedMs > HEARD_MS) throw blocked(level(), behind);
+          const isBlocked = behind.length > 0 && this.target() <= level();
+          if (isBlocked && clock.monotonicMs() - startedMs > HEARD_MS) throw blocked(level(), behind);
           return { kind: "again" };
         },
         late: () => new TriadError("TRIAD_NO_LEADER", "no leader raised the feature level in time"),
       });
     } finally {
       this.asks = false;
+    }
+  }
+
+  private get isUnserved(): boolean {
+    return this.ports.level() < SERVED_LEVEL_MIN && this.ports.isCaughtUp();
+  }
+
+  private heard(): readonly LevelStatus[] {
+    return this.ports.coordinators().flatMap(({ levels }) => levels ?? []);
+  }
+
+  /** The level that the cluster may have now. */
+  private target(): number {
+    const { level, isEmpty, coordinators } = this.ports;
+    const heard = this.heard();
+    const all = coordinators().length;
+    const supported = Math.min(...heard.map(({ supports }) => supports));
+    if (supported < SERVED_LEVEL_MIN || heard.length * 2 <= all) return level();
+    const isAsked = heard.some(({ asks }) => asks);
+    const isHeld = heard.some(({ holds }) => holds) && !isAsked;
+    if (level() === 0 && isEmpty()) return isHeld ? SERVED_LEVEL_MIN : supported;
+    if (isHeld) return level();
+    if (heard.length === all) return supported;
+    return isAsked ? SERVED_LEVEL_MIN : level();
+  }
+
+  /** Says why the cluster stays below the served levels, and stops this coordinator if waiting does not help. */
+  private explain(): void {
+    const { clock, level, coordinators, warn, stop } = this.ports;
+    if (!this.isUnserved) return;
+    const old = coordinators().flatMap(({ id, levels }) => (levels !== undefined && levels.supports < SERVED_LEVEL_MIN ? [id] : []));
+    const holders = coordinators().flatMap(({ id, levels }) => (levels?.holds === true ? [id] : []));
+    if (old.length > 0) stop(tooFarBack(old));
+    else if (holders.length > 0 && !this.ports.isEmpty()) stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
+    else if (clock.monotonicMs() - this.startedMs > HEARD_MS) {
+      const message = this.refusal()?.message ?? "";
+      if (message !== this.warned) warn(message);
+      this.warned = message;
     }
   }
 
@@ -98,4 +163,11 @@ export class LevelKeeper {
 function blocked(level: number, behind: readonly string[]): TriadError {
   const message = `The cluster stays at feature level ${level}: ${behind.join(", ")}. Every coordinator must run a version that supports level ${level + 1}.`;
   return new TriadError("TRIAD_LEVEL_BLOCKED", message, { level, behind });
+}
+
+function tooFarBack(old: readonly string[]): TriadError {
+  const message =
+    `The version on ${old.join(" and ")} is more than one release older than this one, so they can't work together. ` +
+    "Stop all coordinators once, and start them with this version. To upgrade without a pause, go one release at a time.";
+  return new TriadError("TRIAD_LEVEL_TOO_LOW", message, { coordinators: old });
 }

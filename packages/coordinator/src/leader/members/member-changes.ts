@@ -17,6 +17,7 @@ import {
   type MembersQuestion,
   type MembersReply,
   type ProposeReply,
+  SERVED_LEVEL_MIN,
   TriadError,
 } from "@triad/protocol";
 import type { PeerProgress } from "../../log/driver/ports.ts";
@@ -42,8 +43,6 @@ export interface MemberChangesPorts {
   readonly log: (message: string, details: object) => void;
 }
 
-/** Below this level, a member may run the first release, which ignores such entries. */
-const LEVEL_MIN = 1;
 /** A member that has been silent for longer counts as down. */
 const LIVE_MS = 2_000;
 /** A learner that lacks at most this many entries catches up within a heartbeat or two. */
@@ -76,6 +75,10 @@ export class MemberChanges {
 
   async answer(question: MembersQuestion): Promise<MembersAnswer> {
     const { replica } = this.ports;
+    if (replica.level < SERVED_LEVEL_MIN && replica.softState.role === "StateLeader" && question.ask === "remove") {
+      const message = `The members can be changed from feature level ${SERVED_LEVEL_MIN} on. Run \`triad level raise\` first.`;
+      return { kind: "refused", code: "TRIAD_LEVEL_TOO_LOW", message };
+    }
     if (!replica.leads) return { kind: "notLeader", leader: replica.leader };
     try {
       const move = this.judge(question);
@@ -109,7 +112,6 @@ export class MemberChanges {
     const { members } = this.ports.directory.applied;
     const known = members.find((member) => member.node === node);
     if (known?.http === http) return undefined;
-    this.assertLevel();
     if (known !== undefined) return { kind: "address", raftId: known.raftId, http };
     if (members.some((member) => member.id === id)) {
       throw new TriadError(
@@ -138,7 +140,6 @@ export class MemberChanges {
     const { members } = this.ports.directory.applied;
     const leaving = members.find((member) => member.id === id);
     if (leaving === undefined) throw notFound(id);
-    this.assertLevel();
     if (leaving.role === "learner") return { kind: "leave", raftId: leaving.raftId };
     if (leaving !== this.replaced()) this.assertNothingUnderWay();
     const rest = members.filter((member) => member.role === "voter" && member !== leaving);
@@ -152,14 +153,6 @@ export class MemberChanges {
       );
     }
     return leaving.raftId === this.ports.raftId ? "handOver" : { kind: "leave", raftId: leaving.raftId }; // C3
-  }
-
-  private assertLevel(): void {
-    if (this.ports.replica.level >= LEVEL_MIN) return;
-    throw new TriadError(
-      "TRIAD_LEVEL_TOO_LOW",
-      "the members can be changed when every coordinator runs this version; upgrade all of them first",
-    );
   }
 
   /** Checks C1. */

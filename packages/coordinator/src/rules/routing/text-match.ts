@@ -1,4 +1,4 @@
-/** What the router needs to know about texts. There are two ways to compare them: by meaning, and below feature level 2 by letters. */
+/** What the router needs to know about texts. */
 import type { StateReader } from "../state/state-reader.ts";
 
 export interface RoutedText {
