@@ -127,6 +127,21 @@ describe("the coordinators that the page can ask", () => {
     known.learn(["http://127.0.0.1:7030"]);
     expect(known.current).toBe("http://localhost:7010");
   });
+
+  it.each([
+    ["behind a proxy", "https://shop.example/triad", ["http://127.0.0.1:7070", "http://10.0.0.2:7070"], []],
+    ["behind a proxy on the reader's machine", "http://localhost:8080", ["http://127.0.0.1:7070"], []],
+    [
+      "on another machine",
+      "http://10.0.0.1:7070",
+      ["http://10.0.0.1:7070", "http://localhost:7071", "http://10.0.0.2:7070"],
+      ["http://10.0.0.2:7070"],
+    ],
+  ])("are none that would get the reader's key by mistake, %s", (_where, home, listed, others) => {
+    const known = new Coordinators(home);
+    known.learn(listed);
+    expect(known.all).toEqual([home, ...others]);
+  });
 });
 
 describe("the numbers on the page", () => {
