@@ -11,13 +11,16 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
   client(keys.command("create").description("make a key, and print its secret once").argument("<name>", "what the key is for"))
     .requiredOption("--can <rights>", `what it allows, separated by commas: ${RIGHTS.join(", ")} (includes all others)`)
     .option("--space <name>", "the only space that it may use (default: everything)")
-    .option("--expires <time>", "how long it is valid, such as 12h or 90d (default: for ever)")
+    .option("--expires <time>", "how long it is valid, such as 12h or 90d (default: as long as your own key)")
     .action(async (name: string, options) => done(await (await load()).runKeysCreate(name, options)));
   client(keys.command("list").description("list the keys, without their secrets")).action(async (options) =>
     done(await (await load()).runKeysList(options)),
   );
   client(
-    keys.command("revoke").description("revoke keys, at all coordinators").argument("<names...>", "names as `keys list` shows them"),
+    keys
+      .command("revoke")
+      .description("revoke keys and the keys that they made, at all coordinators")
+      .argument("<names...>", "names as `keys list` shows them"),
   ).action(async (names: readonly string[], options) => done(await (await load()).runKeysRevoke(names, options)));
   const spaces = program.command("spaces").description("list spaces, which separate customers, and limit what they use");
   client(spaces.command("list").description("list the spaces with their limits and what they use")).action(async (options) =>

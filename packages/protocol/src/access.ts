@@ -34,6 +34,10 @@ export const addKey = z.object({
   digest: text(64),
   can: list(z.enum(RIGHTS), RIGHTS.length, 1),
   lifetimeMs: optional(whole),
+  /** The digest of the key that makes this one. Revoking that one revokes this one. From feature level 3. */
+  maker: optional(text(64)),
+  /** When the access of its maker expires, and this key at the latest. From feature level 3. */
+  until: optional(whole),
   who,
 });
 export interface AddKey extends Shape<typeof addKey> {}

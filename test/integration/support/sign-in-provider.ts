@@ -53,12 +53,12 @@ function providerFor(issuer: string, page: string, people: Readonly<Record<strin
       },
     ],
     clientBasedCORS: () => true,
-    claims: { openid: ["sub", "roles", "org"], email: ["email"] },
+    claims: { openid: ["sub", "roles", "org"], email: ["email", "email_verified"] },
     conformIdTokenClaims: false,
     cookies: { keys: ["only for tests"] },
     ttl: { AccessToken: 60, Grant: 600, IdToken: 60, Interaction: 600, RefreshToken: 600, Session: 600 },
     issueRefreshToken: () => true,
-    findAccount: (_context, id) => ({ accountId: id, claims: () => ({ sub: id, ...people[id] }) }),
+    findAccount: (_context, id) => ({ accountId: id, claims: () => ({ sub: id, email_verified: true, ...people[id] }) }),
     interactions: { url: (_context, { uid }) => `/people/${uid.replaceAll(/\W/g, "")}` },
     // Nobody is asked whether the client may know what it asks for.
     loadExistingGrant: async ({ oidc }) => {

@@ -40,6 +40,8 @@ export async function runKeysCreate(name: string, flags: CreateFlags): Promise<n
   else {
     note(`The secret of ${added.key}. It can't be shown again:`);
     data(added.secret);
+    if (added.expiresAt !== undefined)
+      note(`It expires at ${added.expiresAt}. No key lasts longer than the key or the sign-in that made it.`);
   }
   if ((await client.me()).who === "unchecked")
     note("This cluster has no TRIAD_API_TOKEN, so everybody on its machine may do everything without a key.");
@@ -53,8 +55,8 @@ export async function runKeysList(flags: Flags): Promise<number> {
   else
     data(
       table(
-        ["KEY", "CAN", "ADDED", "EXPIRES"],
-        keys.map((key) => [key.key, key.can.join(" "), key.addedAt, key.expiresAt ?? "never"]),
+        ["KEY", "CAN", "ADDED", "EXPIRES", "MADE BY"],
+        keys.map((key) => [key.key, key.can.join(" "), key.addedAt, key.expiresAt ?? "never", key.madeBy ?? "unknown"]),
       ),
     );
   return EXIT.done;

@@ -60,12 +60,21 @@ function token(claims: Readonly<Record<string, unknown>> = {}, key = first): Pro
 
 describe("a person's token", () => {
   it.each([
-    ["an e-mail address", { email: "anna@example.com" }, "anna@example.com"],
+    ["an e-mail address", { email: "anna@example.com", email_verified: true }, "anna@example.com"],
+    ["an address of which nothing is said", { email: "anna@example.com" }, "sub:7"],
+    ["an address that is unchecked by a text", { email: "anna@example.com", email_verified: "false" }, "sub:7"],
+    ["further audiences, but issued to this client", { aud: ["triad", "account"], azp: "triad" }, "sub:7"],
     ["an address that nobody checked", { email: "anna@example.com", email_verified: false }, "sub:7"],
-    ["the name of a key as its address", { email: "web@acme" }, "sub:7"],
+    ["the name of a key as its address", { email: "web@acme", email_verified: true }, "sub:7"],
     ["the owner's name as its subject", { sub: "owner\u001b[2J" }, "sub:owner?[2J"],
   ])("with %s names them", async (_what, claims, who) => {
-    expect(await signIn().people.callerOf(await token(claims))).toEqual({ who, can: ["read"], space: "" });
+    expect(await signIn().people.callerOf(await token(claims))).toEqual({
+      who,
+      can: ["read"],
+      space: "",
+      subject: "sub" in claims ? claims.sub : "7",
+      until: NOW + HOUR * 1000,
+    });
   });
 
   it.each([
@@ -105,6 +114,9 @@ describe("a person's token", () => {
   it.each([
     ["of another issuer", { iss: "https://example.com" }, /"iss"/],
     ["for another client", { aud: "shop" }, /"aud"/],
+    ["that another client got", { aud: ["triad", "account"], azp: "wiki" }, /not issued to the client "triad"/],
+    ["that another client got for this one alone", { client_id: "wiki" }, /not issued/],
+    ["for several clients", { aud: ["triad", "wiki"] }, /not issued/],
     ["without an end", { exp: undefined }, /"exp"/],
     ["that has ended", { exp: NOW / 1000 - 61 }, /Sign in again/],
     ["that begins later", { nbf: NOW / 1000 + 61 }, /"nbf"/],

@@ -32,6 +32,23 @@ describe("keys", () => {
     expect(state.tx.accessKeys().map(({ id }) => id)).toEqual(["web@beta"]);
     expect(state.one({ type: "RemoveKey", key: "web@acme" }, 5_500)).toMatchObject({ code: "TRIAD_KEY_NOT_FOUND" });
   });
+
+  it("expire with their maker at the latest, and are revoked with it", () => {
+    const state = ready();
+    const made = { type: "AddKey", can: ["operate"], who: "owner" } as const;
+    // A key may have the owner's name. The owner's keys are still not its own.
+    state.one({ ...made, key: "owner", digest: "d1" }, 5_000);
+    state.one({ ...made, key: "other", digest: "d2" }, 5_000);
+    state.one({ ...made, key: "child", digest: "d3", maker: "d1", lifetimeMs: 9_000, until: 7_000 }, 5_000);
+    state.one({ ...made, key: "grandchild", digest: "d4", maker: "d3", who: "child", lifetimeMs: 1_000, until: 7_000 }, 5_000);
+    expect(["d3", "d4"].map((digest) => state.tx.accessKey(digest))).toMatchObject([
+      { expiresAt: 7_000 },
+      { expiresAt: 6_000, madeBy: "child" },
+    ]);
+    state.one({ type: "RemoveKey", key: "owner" }, 5_100);
+    expect(state.tx.accessKeys().map(({ id }) => id)).toEqual(["other"]);
+    expect(state.one({ ...made, key: "late", digest: "d5", maker: "d1" }, 5_200)).toMatchObject({ code: "TRIAD_UNAUTHORIZED" });
+  });
 });
 
 describe("a space's limits", () => {

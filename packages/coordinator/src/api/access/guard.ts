@@ -17,6 +17,12 @@ export interface Caller {
   readonly can: readonly Right[];
   /** The only space that it may use. Empty: all spaces. */
   readonly space: string;
+  /** Of a person who has signed in: their id at the provider. Unlike an address, it never changes, and never goes to somebody else. */
+  readonly subject?: string;
+  /** Of the holder of a key: the digest of its secret. */
+  readonly key?: string;
+  /** When the key or the token expires, in milliseconds since the epoch. */
+  readonly until?: number;
 }
 
 export const THE_OWNER: Caller = { who: OWNER, can: ["operate"], space: "" };
@@ -78,6 +84,6 @@ export class Guard {
     if (key.expiresAt !== null && key.expiresAt <= clock.wallMs()) {
       throw new TriadError("TRIAD_UNAUTHORIZED", `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`);
     }
-    return { who: key.id, can: key.can, space: spaceOf(key.id) };
+    return { who: key.id, can: key.can, space: spaceOf(key.id), key: digest, ...(key.expiresAt === null ? {} : { until: key.expiresAt }) };
   }
 }

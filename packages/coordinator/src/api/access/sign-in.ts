@@ -3,6 +3,7 @@
  *
  * I1: The provider is asked only for its addresses and its keys. While it does not answer, the known keys stay in use, so that whoever has signed in can go on.
  * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is refused. Otherwise a forgotten claim would show all spaces.
+ * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that other applications get, and those must not act as their users.
  */
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
 import { createRemoteJWKSet, errors, type JWTPayload, type JWTVerifyGetKey, jwtVerify } from "jose";
@@ -30,6 +31,11 @@ const KEYS_MS = 600_000;
 const KEYS_PAUSE_MS = 1_000;
 /** The value of the space claim that stands for all spaces. */
 const ALL_SPACES = "*";
+
+/** The latest time that a date can have. */
+const TIME_MAX = 8.64e15;
+/** The claims that name the client which got a token: in OpenID Connect, in RFC 9068, at Okta and at Entra ID. */
+const CLIENT_CLAIMS = ["azp", "client_id", "cid", "appid"];
 
 const address = z.url({ protocol: /^https?$/ });
 const configuration = z.object({
@@ -78,7 +84,10 @@ export class SignIn {
     const keyOf: JWTVerifyGetKey = (header, input) => keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
     const rules = { issuer, audience, clockTolerance: SKEW_SECONDS, currentDate: new Date(now), requiredClaims: ["exp", "sub"] };
     const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) => Promise.reject(refusalOf(error)));
-    return this.personOf(payload);
+    if (!wasIssuedTo(audience, payload))
+      throw new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: it was not issued to the client "${audience}".`);
+    const { sub: subject = "", exp = 0 } = payload;
+    return { ...this.personOf(payload), subject, until: Math.min(Math.floor(exp * 1_000), TIME_MAX) };
   }
 
   /** Read once. After a failure, the next request tries again. */
@@ -153,12 +162,18 @@ function refusalOf(error: unknown): unknown {
     : error;
 }
 
+/** Follows I3. If no claim names the client, it must be the only audience. */
+function wasIssuedTo(client: string, claims: JWTPayload): boolean {
+  const named = CLIENT_CLAIMS.map((claim) => claims[claim]).filter((value) => value !== undefined);
+  return (named.length > 0 ? named : [claims.aud].flat()).every((one) => one === client);
+}
+
 /** The name of a key may look like `web@acme`, but never like this. */
 const EMAIL = /^[^\s\p{C}@]+@[^\s\p{C}@]+\.[^\s\p{C}@]+$/u;
 
-/** The e-mail address unless the provider says that it did not check it, else the subject. */
+/** The e-mail address if the provider says that it has checked it, else the subject. Some providers say so with a text. */
 function nameOf({ email, email_verified: isVerified, sub = "" }: JWTPayload): string {
-  const isKnown = typeof email === "string" && EMAIL.test(email) && isVerified !== false;
+  const isKnown = typeof email === "string" && EMAIL.test(email) && (isVerified === true || isVerified === "true");
   return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(0, limits.KEY_LENGTH_MAX);
 }
 

@@ -9,6 +9,10 @@ export interface AccessKeyRecord {
   readonly addedAt: number;
   /** Log time, or null. */
   readonly expiresAt: number | null;
+  /** Who made it, as in the list of deeds. From level 3 on. */
+  readonly madeBy?: string;
+  /** The digest of the key that made it. A name would not do, because a key may be named like the owner or a person. */
+  readonly maker?: string;
 }
 
 export interface SpaceRecord {

@@ -61,7 +61,7 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
     schema: {
       tags,
       operationId: "removeKey",
-      summary: "Revoke a key, at all coordinators.",
+      summary: "Revoke a key and the keys that it made, at all coordinators.",
       params: idParamsSchema,
       response: {
         200: jsonAnswer("The key is revoked.", z.object({ key: z.string() })),

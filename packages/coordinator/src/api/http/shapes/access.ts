@@ -18,7 +18,9 @@ export const keyRequest = z.strictObject({
     .meta({ ...ID_RULE, description: "What the key is for. It stands beside everything that the key does.", examples: ["web"] }),
   can: can.describe("What the key allows. `operate` includes all others."),
   space: optional(space).describe("The only space that the key may use. By default: all, and what is in none."),
-  lifetimeMs: optional(z.number().int().min(1).max(LIFETIME_MS_MAX)).describe("The key expires after this time. By default: never."),
+  lifetimeMs: optional(z.number().int().min(1).max(LIFETIME_MS_MAX)).describe(
+    "The key expires after this time, and at the latest with the key or the sign-in that makes it.",
+  ),
 });
 
 export const accessKeyView = z
@@ -28,6 +30,7 @@ export const accessKeyView = z
     space: optional(z.string()),
     addedAt: time,
     expiresAt: optional(time),
+    madeBy: optional(z.string()).describe("`owner`, the name of a key, or a person. Absent if the key was made below feature level 3."),
   })
   .meta({ id: "Key" });
 
