@@ -48,6 +48,33 @@ export function mcpSuite(house: House): void {
     expect(await use(client, "cancel", open)).toMatchObject({ status: "cancelled", isError: false });
   });
 
+  it("lets only the person approve a tool, and the model refuse it", async () => {
+    const forms: unknown[] = [];
+    const client = await connect(
+      house.keys.full,
+      [{ action: "cancel" }, { action: "cancel" }, { action: "accept", content: { answer: "yes" } }],
+      forms,
+    );
+    const asked = { ...(await use(client, "ask", { message: "pay", agent: "cashier" })), answer: "yes" };
+    expect(await use(client, "answer", asked)).toMatchObject({ status: "waiting", text: expect.stringContaining("Only a person") });
+    expect(await use(client, "answer", asked)).toMatchObject({ text: "One moment. R-650" });
+    expect(forms).toHaveLength(3);
+
+    const formless = new Client(ME);
+    await formless.connect(new StreamableHTTPClientTransport(new URL(`${house.url}/mcp`), { fetch: house.fetchWith(house.keys.full) }));
+    onTestFinished(() => formless.close());
+    const relayed = JSON.stringify({ to: `${house.url}/.well-known/agent-card.json?agent=cashier`, key: house.keys.full, input: "pay" });
+    for (const order of [
+      { message: "pay", agent: "cashier" },
+      { message: relayed, agent: "envoy" },
+    ]) {
+      const open = await use(formless, "ask", order);
+      for (const answer of ["yes", " YES", '"yes"', '{"arguments":{}}'])
+        expect((await use(formless, "answer", { ...open, answer }))["text"]).toMatch(/^TRIAD_FORBIDDEN: Only a person/);
+      expect(await use(formless, "answer", { ...open, answer: "no" })).toMatchObject({ text: "One moment. Nothing." });
+    }
+  });
+
   it("can do only what its key allows", async () => {
     const { web, form, stranger } = house.keys;
     const input = house.input();

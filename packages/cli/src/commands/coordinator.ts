@@ -8,6 +8,7 @@ import { apiToken, readConfigFile, resolveSettings, type Setting } from "../conf
 import { withFinalExit } from "../exit-code.ts";
 import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
+import { mcpModelApproves } from "../mcp-model-approves.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, retention } from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
@@ -97,6 +98,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
       keyTtl,
       experiment,
       holdLevel,
+      mcpModelApproves,
       chunkGraceMs,
       logSegmentBytes,
       logTailEntries,
@@ -141,6 +143,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     checkStore: flags.checkStore === true,
     ...(token === undefined ? {} : { token }),
     signIn,
+    mcpModelApproves: settings.mcpModelApproves,
     trustedOrigins: settings.httpOrigins,
     logLevel: settings.logLevel,
     ...(settings.logSegmentBytes === undefined ? {} : { logSegmentBytes: settings.logSegmentBytes }),

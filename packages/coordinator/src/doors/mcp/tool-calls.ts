@@ -6,11 +6,12 @@ import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { quoted } from "../../api/http/problems.ts";
+import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { Desk } from "../desk/desk.ts";
 import { RPC, RpcError, readParams } from "../desk/json-rpc.ts";
-import { openQuestions } from "../parts/questions.ts";
+import { openQuestions, type Question } from "../parts/questions.ts";
 import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
-import { answerInput, askInput, refusal, taskInput, toolResult } from "./tools.ts";
+import { answerInput, askInput, FOR_A_PERSON, needsPerson, refusal, taskInput, toolResult } from "./tools.ts";
 
 /** Lines about the progress, and then the result. */
 export type ToolRun = AsyncIterable<string | object> | readonly object[];
@@ -46,15 +47,22 @@ const TOOLS: Readonly<Record<string, (desk: Desk, input: unknown, client: Client
     const { message, agent, conversation } = readParams(askInput, input);
     // Models fill fields that they don't need with empty texts.
     const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}) };
-    const digest = desk.digest("mcp", order, key);
+    const byKey = desk.digest("mcp", order, key);
+    // A call in a conversation may be repeated with another key.
+    const isShared = Boolean(conversation) && !findsChatsByKey(desk.ports.level()) && desk.ports.state.request(byKey) === undefined;
+    const digest = isShared ? desk.sharedDigest("mcp", order, key) : byKey;
     return { task: await desk.open(order, { digest, chat: digest, ...(key === undefined ? {} : { repeats: true }) }), digest };
   },
   get: async (desk, input) => ({ task: (await desk.find(readParams(taskInput, input).task)).id }),
-  async answer(desk, input) {
+  async answer(desk, input, client) {
     const { task: name, questionId, answer } = readParams(answerInput, input);
     const task = await desk.find(name);
     // A repeated call must not answer the next question.
     const question = openQuestions(desk.ports.state, task).find(({ id }) => id === questionId);
+    if (question !== undefined && needsPerson(desk, question) && answer.trim().toLowerCase() !== "no") {
+      if (showsForm(desk, question, client)) return { task: task.id };
+      throw new TriadError("TRIAD_FORBIDDEN", FOR_A_PERSON);
+    }
     return { task: task.id, complaint: question && (await desk.answer(question, answer, desk.digest(questionId))) };
   },
   async cancel(desk, input) {
@@ -90,7 +98,8 @@ async function takeForm(desk: Desk, name: string, forms: Readonly<Record<string,
   return { task: task.id };
 }
 
-async function* run(desk: Desk, { task, complaint, digest, was }: Begun, { hasForms, signal }: Client): AsyncGenerator<string | object> {
+async function* run(desk: Desk, { task, complaint, digest, was }: Begun, client: Client): AsyncGenerator<string | object> {
+  const { signal } = client;
   try {
     if (was === undefined && complaint === undefined) yield* progress(desk, task, signal);
   } finally {
@@ -98,10 +107,13 @@ async function* run(desk: Desk, { task, complaint, digest, was }: Begun, { hasFo
   }
   const standing = await desk.standing(task);
   const { question } = standing;
-  if (question !== undefined && hasForms && was === undefined && desk.mayAnswer(question) && allows(desk.caller, "read"))
+  if (question !== undefined && was === undefined && showsForm(desk, question, client))
     yield { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint) } };
-  else yield toolResult(standing, complaint !== undefined || (standing.task.error !== null && was !== "cancelled"), complaint);
+  else yield toolResult(desk, standing, complaint !== undefined || (standing.task.error !== null && was !== "cancelled"), complaint);
 }
+
+const showsForm = (desk: Desk, question: Question, { hasForms }: Client): boolean =>
+  hasForms && desk.mayAnswer(question) && allows(desk.caller, "read");
 
 async function* progress(desk: Desk, task: string, signal: AbortSignal): AsyncGenerator<string> {
   const late = new AbortController();

@@ -1,7 +1,7 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
 import type { Desk, ShownAgent, Standing } from "../desk/desk.ts";
-import { questionText } from "../parts/questions.ts";
+import { isApproval, type Question, questionText } from "../parts/questions.ts";
 
 const task = z.string().describe("`task` of an earlier result.");
 
@@ -16,6 +16,13 @@ export const answerInput: z.ZodType<{ task: string; questionId: string; answer: 
   questionId: z.string().describe("`questionId` of the result that had the question."),
   answer: z.string().describe("What the user said. JSON, if the question has a schema."),
 });
+
+/** A model writes the input of `answer`, so nobody knows whether a person said it. A form goes past the model. */
+export const needsPerson = ({ ports }: Desk, question: Question): boolean => !ports.mcpModelApproves && isApproval(question);
+
+export const FOR_A_PERSON =
+  "Only a person can approve this, in a form of this client or in the Inbox of Triad's dashboard. Tell the user so, and call the tool `get` afterwards. " +
+  'To refuse it, call the tool `answer` with "no".';
 
 export function listTools(desk: Desk): readonly object[] {
   const tool = (name: string, input: z.ZodType, description: string, readOnlyHint = false): object => {
@@ -39,7 +46,7 @@ const content = (...texts: readonly string[]): readonly object[] => texts.map((t
 export const refusal = (text: string): object => ({ content: content(text), isError: true });
 
 /** Some clients show the model only the texts, others only the structured content. So both have everything. */
-export function toolResult(standing: Standing, isError: boolean, complaint?: string): object {
+export function toolResult(desk: Desk, standing: Standing, isError: boolean, complaint?: string): object {
   const { task: record, question } = standing;
   const { id, conversation, status } = record;
   const about = {
@@ -49,12 +56,13 @@ export function toolResult(standing: Standing, isError: boolean, complaint?: str
     questionId: question?.id,
     schema: question?.schema,
   };
-  const text = textOf(standing, complaint);
+  const text = textOf(desk, standing, complaint);
   return { content: content(text, JSON.stringify(about)), structuredContent: { ...about, text }, isError };
 }
 
-function textOf({ task: { error }, question, output }: Standing, complaint: string | undefined): string {
+function textOf(desk: Desk, { task: { error }, question, output }: Standing, complaint: string | undefined): string {
   if (output !== undefined) return output;
+  if (question !== undefined && needsPerson(desk, question)) return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined) return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
   return error === null ? "The task goes on. Call the tool `get` for its result." : `${error.code}: ${error.message}`;
 }

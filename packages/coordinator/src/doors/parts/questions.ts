@@ -33,6 +33,11 @@ export function askersOf(state: StateReader, { id, events }: TaskRecord): readon
   return [...ids].flatMap((one) => state.task(one) ?? []);
 }
 
+/** The ids of the answers that the task and the called ones have got. */
+export function answersTo(state: StateReader, task: TaskRecord): readonly string[] {
+  return askersOf(state, task).flatMap(({ resolutions }) => resolutions);
+}
+
 export function openQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
   if (task.phase === "ended") return [];
   return askersOf(state, task).flatMap(({ id, step }) =>
@@ -41,6 +46,9 @@ export function openQuestions(state: StateReader, task: TaskRecord): readonly Qu
       : questions(state, id, step).map(({ member, effect }) => questionOf({ task: id, step: step.n, member: member.member }, effect)),
   );
 }
+
+/** Whether "yes" lets a tool run. The words say so, also if an agent elsewhere asks them through one of ours. */
+export const isApproval = ({ text }: Question): boolean => /May the tool "[^\n]+?" be called with /.test(text);
 
 /** For protocols that show a question as text. @param complaint why the last answer was refused */
 export function questionText({ text, choices }: Pick<Question, "text" | "choices">, complaint?: string): string {

@@ -1,0 +1,131 @@
+/**
+ * A request that brings a whole chat, and the digests under which the log remembers it.
+ *
+ * - N1: A chat with an id or a user belongs to its space, so it goes on with another key. Without both, the key is all that is known of its person.
+ * - N2: The chats of somebody who has signed in belong to that person.
+ */
+import type { IncomingHttpHeaders } from "node:http";
+import { encodeCanonical, limits, TriadError } from "@triad/protocol";
+import type { Caller } from "../../api/access/guard.ts";
+import type { Sha256 } from "../../ports.ts";
+
+/** `by` is `user`, `assistant`, `system` or another name. */
+export interface Said {
+  readonly by: string;
+  readonly text: string;
+  /** The speaker, if the client names one. It only tells chats apart. */
+  readonly name?: string;
+}
+
+/** Which chat it is, and whose. */
+export interface ChatNames {
+  readonly chat?: string | undefined;
+  readonly user?: string | undefined;
+}
+
+export interface ChatRequest {
+  readonly caller: Caller;
+  /** The whole request. Equal ones have equal bodies. */
+  readonly body: unknown;
+  /** The whole chat. The last message is by `user`. */
+  readonly said: readonly Said[];
+  /** The agent that answers. If absent, the router chooses. */
+  readonly agent?: string | undefined;
+  readonly inBody: ChatNames;
+  /** They come before those in the body, because a server sets them, and a page may have written the body. */
+  readonly inHeaders: ChatNames;
+  readonly idempotencyKey?: string | undefined;
+  /** The client says that it repeats an earlier request. */
+  readonly repeats: boolean;
+  /** The response that this request follows, if the client names one, and how many answers its task had then. */
+  readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
+}
+
+export const CHAT_ID_LENGTH_MAX = 1_000;
+
+export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
+  chat: inHeaders.chat ?? inBody.chat,
+  user: inHeaders.user ?? inBody.user,
+});
+
+/** @throws TriadError TRIAD_BAD_REQUEST */
+export function namesIn(headers: IncomingHttpHeaders): ChatNames {
+  return {
+    chat: nameIn(headers, "triad-chat", CHAT_ID_LENGTH_MAX) ?? nameIn(headers, "x-openwebui-chat-id", CHAT_ID_LENGTH_MAX),
+    user: nameIn(headers, "triad-user", limits.NAME_LENGTH_MAX) ?? nameIn(headers, "x-openwebui-user-id", limits.NAME_LENGTH_MAX),
+  };
+}
+
+/** A header has only ASCII, so other characters are percent-encoded. An empty one names nothing. */
+function nameIn(headers: IncomingHttpHeaders, header: string, lengthMax: number): string | undefined {
+  let name: string;
+  try {
+    name = decodeURIComponent(String(headers[header] ?? ""));
+  } catch (cause) {
+    throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} must be percent-encoded. Write % as %25.`, undefined, { cause });
+  }
+  if (name.length > lengthMax) throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} may have at most ${lengthMax} characters.`);
+  return name === "" ? undefined : name;
+}
+
+/** Who owns what has a name of its own. Follows N1 and N2. */
+export const ownerOf = ({ space, subject }: Caller): readonly string[] => (subject === undefined ? [space] : [space, subject]);
+
+/** Whether it is known which person writes. */
+export const isPersonal = ({ subject }: Caller, { user }: ChatNames): boolean => subject !== undefined || user !== undefined;
+
+export class ChatDigests {
+  private readonly request: ChatRequest;
+  private readonly sha256: Sha256;
+  private readonly names: ChatNames;
+  private readonly isNamed: boolean;
+
+  constructor(request: ChatRequest, sha256: Sha256) {
+    this.request = request;
+    this.sha256 = sha256;
+    this.names = namesOf(request);
+    this.isNamed = this.names.chat !== undefined || isPersonal(request.caller, this.names);
+  }
+
+  /** Of the whole request. */
+  whole(): string {
+    return this.isNamed ? this.owned("request", this.content()) : this.wholeByKey();
+  }
+
+  /** The same in the form of feature level 2. */
+  wholeByKey(): string {
+    return this.byKey(this.names, this.content());
+  }
+
+  /** Of a chat up to a message. Clients change system messages, for example to tell the time. So those count only if nothing else names the person. */
+  chat(said: readonly Said[], after?: ChatRequest["after"]): string {
+    const counted = this.isNamed ? spoken(said) : said;
+    return this.owned("chat", [trimmed(counted), counted.map(({ name }) => name), after]);
+  }
+
+  /** The same in the form of feature level 2, which knows no headers and leaves system messages out. */
+  chatByKey(said: readonly Said[]): string {
+    return this.byKey(this.request.inBody, trimmed(spoken(said)));
+  }
+
+  private content(): unknown {
+    const { body, idempotencyKey } = this.request;
+    return idempotencyKey === undefined ? body : [idempotencyKey, body];
+  }
+
+  private owned(kind: string, content: unknown): string {
+    const { caller, agent = "" } = this.request;
+    const { user = "", chat = "" } = this.names;
+    return this.sha256(
+      encodeCanonical([kind, ownerOf(caller), this.isNamed ? "" : caller.who, agent, user, chat, JSON.stringify(content)]),
+    );
+  }
+
+  private byKey({ user = "", chat = "" }: ChatNames, content: unknown): string {
+    const { caller, agent = "" } = this.request;
+    return this.sha256(encodeCanonical([caller.who, caller.space, agent, user, chat, JSON.stringify(content)]));
+  }
+}
+
+const spoken = (said: readonly Said[]): readonly Said[] => said.filter(({ by }) => by !== "system");
+const trimmed = (said: readonly Said[]): readonly (readonly string[])[] => said.map(({ by, text }) => [by, text.trim()]);
