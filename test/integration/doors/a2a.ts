@@ -46,6 +46,17 @@ export function a2aSuite(house: House): void {
     expect(text).toBe("Certainly.");
   });
 
+  it("repeats a message with a new key, but gets no other client's task for the same first message", async () => {
+    const [old, renewed] = [await connect("doubter"), await connect("doubter", house.keys.renewed)];
+    const first = say("go", { contextId: "renewal" });
+    const { id: taskId } = (await old.sendMessage(first)) as Task;
+    expect(await renewed.sendMessage(first)).toMatchObject({ id: taskId });
+    const yes = say("yes", { taskId });
+    expect([await old.sendMessage(yes), await renewed.sendMessage(yes)].map(wordsOf)).toEqual(["Really?", "Really?"]);
+    const loose = say("go");
+    expect(((await old.sendMessage(loose)) as Task).id).not.toBe(((await renewed.sendMessage(loose)) as Task).id);
+  });
+
   it("has its own contexts and tasks in each space", async () => {
     const [own, stranger] = [await connect("memory"), await connect("memory", house.keys.stranger)];
     const { id, contextId } = (await own.sendMessage(say("I am Ada", { contextId: "talk" }))) as Task;

@@ -8,15 +8,18 @@ import { afterAll, beforeAll } from "vitest";
 import { ClusterFiles } from "../../../packages/cli/src/cluster/cluster-files.ts";
 import { type OneProcess, startOneProcess } from "../../../packages/cli/src/cluster/one-process.ts";
 
+const TOKEN = "the-owners-token";
 const KEYS = {
   full: { space: "acme", can: ["submit", "read", "answer"] },
+  renewed: { space: "acme", can: ["submit", "read", "answer"] },
   web: { space: "acme", can: ["submit", "read"] },
   form: { space: "acme", can: ["submit"] },
+  neighbour: { space: "gamma", can: ["submit"] },
   stranger: { space: "beta", can: ["operate"] },
 } as const;
 
 export class House {
-  readonly keys: Record<keyof typeof KEYS, string> = { full: "", web: "", form: "", stranger: "" };
+  readonly keys: Record<keyof typeof KEYS, string> = { full: "", renewed: "", web: "", form: "", neighbour: "", stranger: "" };
   folder = "";
   url = "";
   owner!: TriadClient;
@@ -41,23 +44,27 @@ export class House {
     return (await this.owner.tasks({ q: input, space: "acme" })).tasks.map(({ status }) => status);
   }
 
+  /** Reads a route as the owner. */
+  async get<T>(path: string): Promise<T> {
+    return (await (await this.fetchWith(TOKEN)(`${this.url}${path}`)).json()) as T;
+  }
+
   fetchWith(key: string): typeof fetch {
     return (url, init) =>
       fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), authorization: `Bearer ${key}` } });
   }
 
   async #start(): Promise<void> {
-    const token = "the-owners-token";
     this.folder = mkdtempSync(join(tmpdir(), "triad-doors-"));
     this.#running = await startOneProcess({
       ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams/doors.ts") },
-      ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token, log: pino({ level: "silent" }) },
+      ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token: TOKEN, log: pino({ level: "silent" }) },
       onFatal: (error) => {
         throw error;
       },
     });
     this.url = this.#running.url;
-    this.owner = await TriadClient.connect({ url: this.url, token });
+    this.owner = await TriadClient.connect({ url: this.url, token: TOKEN });
     for (const [name, rights] of Object.entries(KEYS))
       Object.assign(this.keys, { [name]: (await this.owner.addKey({ name, ...rights })).secret });
   }

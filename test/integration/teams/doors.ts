@@ -16,6 +16,9 @@ export default defineTeam({
   name: "doors",
   agents: [
     agent("memory", (turn) => (JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?")),
+    // It answers everybody alike, so that its answers don't tell chats apart.
+    agent("clerk", async (turn) => (turn.input.startsWith("Close") ? `Noted: ${await turn.ask("Sure?", { inChat: true })}` : "Hello.")),
+    agent("doubter", async (turn) => `${await turn.ask("Sure?")} ${await turn.ask("Really?")}`),
     agent("painter", async (turn) => {
       const colour = await turn.ask("Which colour?", { choices: ["red", "blue"] });
       const { coats } = await turn.ask("How many coats?", { schema: z.object({ coats: z.int() }) });

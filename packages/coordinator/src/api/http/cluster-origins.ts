@@ -47,7 +47,8 @@ export function allowOrigins(server: FastifyInstance, origins: () => readonly st
     if (!isQuestion) return;
     reply.headers({
       "access-control-allow-methods": "GET, POST, DELETE",
-      "access-control-allow-headers": "authorization, content-encoding, content-type, idempotency-key, last-event-id",
+      "access-control-allow-headers":
+        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-user",
       "access-control-max-age": String(PREFLIGHT_SECONDS),
     });
     return reply.code(204).send();

@@ -1,9 +1,10 @@
 /** Takes a message of either version of A2A. It opens a task, or answers the question of the task that it names. Its id makes a repetition harmless. */
 import { z } from "zod";
 import { idOf } from "../../api/http/access-check.ts";
+import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { Desk } from "../desk/desk.ts";
 import { RPC, RpcError, readParams } from "../desk/json-rpc.ts";
-import { askersOf, openQuestions } from "../parts/questions.ts";
+import { answersTo, openQuestions } from "../parts/questions.ts";
 
 export const A2A = {
   noTask: -32_001,
@@ -48,7 +49,11 @@ export async function takeMessage(desk: Desk, params: unknown, agent: string | u
   const key = desk.digest("a2a", messageId);
   if (taskId) return { ...(await answer(desk, taskId, message, key)), waits };
   const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
-  return { task: await desk.open({ input: textOf(message), idempotencyKey: key, ...where }), waits };
+  const order = { input: textOf(message), ...where };
+  // Two clients may both count their messages from 1. So without a context, only the same key can repeat a message.
+  const digest = desk.sharedDigest("a2a", messageId, order);
+  const sender = contextId ? { digest, chat: digest, repeats: true as const } : undefined;
+  return { task: await desk.open({ ...order, idempotencyKey: key }, sender), waits };
 }
 
 async function answer(desk: Desk, name: string, message: Message, key: string): Promise<Omit<Taken, "waits">> {
@@ -56,11 +61,16 @@ async function answer(desk: Desk, name: string, message: Message, key: string): 
   const task = await desk.find(name);
   if (message.contextId && idOf(desk.caller, message.contextId) !== task.conversation)
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
-  if (askersOf(state, task).some(({ resolutions }) => resolutions.includes(key))) return { task: task.id };
+  const shared = desk.sharedDigest("a2a", message.messageId, task.id);
+  if (answersTo(state, task).some((id) => id === shared || id === key)) return { task: task.id };
   const [question] = openQuestions(state, task);
   if (question === undefined)
     throw new RpcError(A2A.unsupported, `The task is ${task.status} and asks nothing. To say more, send \`contextId\` without \`taskId\`.`);
-  return { task: task.id, answered: question.id, complaint: await desk.answer(question, textOf(message), key) };
+  return {
+    task: task.id,
+    answered: question.id,
+    complaint: await desk.answer(question, textOf(message), findsChatsByKey(desk.ports.level()) ? key : shared),
+  };
 }
 
 function textOf({ parts }: Message): string {

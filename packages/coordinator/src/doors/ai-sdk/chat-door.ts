@@ -8,7 +8,11 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Caller } from "../../api/access/guard.ts";
 import { answerOf, toldOf } from "../../api/http/error-answers.ts";
 import type { Door, DoorCall } from "../../api/http/routes/door-routes.ts";
-import { Chats, type ChatTask } from "../chats/chats.ts";
+import { findsChatsByKey } from "../../rules/released/older-levels.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import { namesIn, ownerOf } from "../chats/chat-request.ts";
+import { type ChatTask, takeChat } from "../chats/chats.ts";
+import { tasksOf } from "../chats/earlier-task.ts";
 import { Desk } from "../desk/desk.ts";
 import { dataLine, sendEvents } from "../desk/send-events.ts";
 import type { DoorPorts } from "../door-ports.ts";
@@ -44,60 +48,71 @@ const nothingLeft = async (): Promise<void> => undefined;
 
 class ChatDoor {
   private readonly ports: DoorPorts;
-  private readonly chats: Chats;
 
   constructor(ports: DoorPorts) {
     this.ports = ports;
-    this.chats = new Chats(ports);
   }
 
   async send(call: DoorCall): Promise<unknown> {
     const { request } = call;
-    const { caller } = request;
     const asked = readRequest(request.body);
     await this.ports.reads.current();
-    const task = asked.answers.length > 0 ? await this.answer(caller, asked) : await this.take(caller, asked, request.body);
+    const task = asked.answers.length > 0 ? await this.answer(request, asked) : await this.take(request, asked);
     return this.stream(call, task, asked.answers.length > 0 ? asked : undefined);
   }
 
   async resume(call: DoorCall): Promise<unknown> {
     await this.ports.reads.current();
-    const task = this.latest(call.request.caller, chatOf(call));
+    const task = this.tasks(call.request, chatOf(call)).at(-1)?.id;
     if (task === undefined) return call.reply.code(204).send();
     return this.stream(call, { task, left: nothingLeft });
   }
 
   async stop({ request, reply }: DoorCall): Promise<unknown> {
     await this.ports.reads.current();
-    const task = this.latest(request.caller, chatOf({ request }));
+    const task = this.tasks(request, chatOf({ request })).at(-1)?.id;
     if (task === undefined) throw new TriadError("TRIAD_TASK_NOT_FOUND", "This chat has no task.");
     await this.ports.commands.cancel(task, request.caller.who);
     return reply.code(204).send();
   }
 
-  private digest({ who, space }: Caller, chat: string): string {
-    return this.ports.sha256(encodeCanonical(["useChat", who, space, chat]));
+  /** The second one is the form of feature level 2. */
+  private digests(caller: Caller, chat: string): readonly [owned: string, byKey: string] {
+    const { sha256 } = this.ports;
+    return [
+      sha256(encodeCanonical(["useChat", ownerOf(caller), chat])),
+      sha256(encodeCanonical(["useChat", caller.who, caller.space, chat])),
+    ];
   }
 
-  private latest(caller: Caller, chat: string): string | undefined {
-    return this.ports.state.request(this.digest(caller, chat))?.tasks.at(-1)?.task;
+  /** The tasks of a chat, the oldest first. A request with a user in its headers finds none of another user. */
+  private tasks({ caller, headers }: FastifyRequest, chat: string): readonly TaskRecord[] {
+    const { user } = namesIn(headers);
+    const [owned = [], byKey = []] = this.digests(caller, chat).map((digest) => tasksOf(this.ports.state, digest));
+    // A coordinator of level 2 may have added the latest task, under its own digest alone.
+    const isNewer = (task: TaskRecord): boolean => owned.every(({ openedAt }) => openedAt < task.openedAt);
+    const all = [...byKey.filter((task) => !isNewer(task)), ...owned, ...byKey.filter(isNewer)];
+    return all.filter((task) => user === undefined || (task.user ?? user) === user);
   }
 
-  private async take(caller: Caller, { chat, said, message, again, agent, user }: UiRequest, body: unknown): Promise<ChatTask> {
-    const task = await this.chats.take({
-      ...{ caller, body, said, scope: chat, repeats: false },
+  private async take({ caller, body, headers }: FastifyRequest, { chat, said, message, again, agent, user }: UiRequest): Promise<ChatTask> {
+    const task = await takeChat(this.ports, {
+      ...{ caller, body, said, agent, repeats: false, inBody: { chat, user }, inHeaders: { user: namesIn(headers).user } },
       // The same message with the same chat before it is a repetition, unless the page wants another answer.
       ...(again ? {} : { idempotencyKey: `${chat} ${message}` }),
-      ...(agent === undefined ? {} : { agent }),
-      ...(user === undefined ? {} : { user }),
     });
     if (task.complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", task.complaint);
-    await this.ports.commands.write({ type: "NoteRequest", digest: this.digest(caller, chat), task: task.task, isLeft: false });
+    for (const digest of this.digests(caller, chat).slice(0, findsChatsByKey(this.ports.level()) ? 2 : 1))
+      await this.ports.commands.write({ type: "NoteRequest", digest, task: task.task, isLeft: false });
     return task;
   }
 
-  private async answer(caller: Caller, { chat, answers, user }: UiRequest): Promise<ChatTask> {
-    const task = this.latest(caller, chat);
+  private async answer(request: FastifyRequest, { chat, answers, user: inBody }: UiRequest): Promise<ChatTask> {
+    const { caller, headers } = request;
+    const { user = inBody } = namesIn(headers);
+    const tasks = this.tasks(request, chat);
+    // Several people may have chosen the same id for their chats.
+    const task = (tasks.findLast((one) => one.user === user && user !== undefined) ?? tasks.at(-1))?.id;
     if (task === undefined)
       throw new TriadError("TRIAD_TASK_NOT_FOUND", "The question of this chat is not known. It may have been removed.");
     const open = openQuestions(this.ports.state, this.ports.reads.found(task));

@@ -1,7 +1,7 @@
 /** Reads the messages that `useChat` of the AI SDK sends. */
 import { type Json, limits, TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { Said } from "../chats/chats.ts";
+import { CHAT_ID_LENGTH_MAX, type Said } from "../chats/chat-request.ts";
 
 const part = z.looseObject({
   type: z.string(),
@@ -13,7 +13,7 @@ const part = z.looseObject({
   approval: z.looseObject({ id: z.string(), approved: z.boolean().optional(), reason: z.string().optional() }).optional(),
 });
 const request = z.looseObject({
-  id: z.string().min(1).max(1_000),
+  id: z.string().min(1).max(CHAT_ID_LENGTH_MAX),
   messages: z.array(z.looseObject({ id: z.string(), role: z.enum(["user", "assistant", "system"]), parts: z.array(part) })).min(1),
   trigger: z.string().optional(),
   /** The agent that answers: `triad/AGENT`, as in /v1/models, or its name. */

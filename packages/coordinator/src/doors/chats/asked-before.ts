@@ -1,5 +1,6 @@
 /** Compares what a chat shows as an agent's last message with what a task has asked and answered. */
-import { bodyHead } from "@triad/protocol";
+import { bodyHead, TriadError } from "@triad/protocol";
+import { spokenValue } from "../../leader/questions/answer-check.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { type Question, questionOf } from "../parts/questions.ts";
@@ -8,7 +9,7 @@ export interface AskedBefore extends Question {
   readonly isOpen: boolean;
 }
 
-/** How much of a long output is compared. */
+/** How much is compared of an output that is stored in chunks. */
 const COMPARED_LENGTH = 1_000;
 
 /** Clients trim messages, and streams show more than the output. */
@@ -17,8 +18,19 @@ const squeezed = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
 /** Whether the message ends with the task's output, or has the beginning of a long one. */
 export function isAnsweredWith({ phase, output }: TaskRecord, message: string): boolean {
   if (phase !== "ended" || output === null) return false;
-  const text = squeezed(typeof output === "string" ? output : bodyHead(output.head));
-  return text.length <= COMPARED_LENGTH ? squeezed(message).endsWith(text) : squeezed(message).includes(text.slice(0, COMPARED_LENGTH));
+  if (typeof output === "string") return squeezed(message).endsWith(squeezed(output));
+  return squeezed(message).includes(squeezed(bodyHead(output.head)).slice(0, COMPARED_LENGTH));
+}
+
+/** Whether the question was answered with what this text means. */
+export function gotAnswer(state: StateReader, { task, asked, member, n }: Question, text: string): boolean {
+  const effect = state.effect(task, asked, member, n);
+  try {
+    return effect?.outcome?.kind === "returned" && effect.outcome.value === spokenValue(effect, text);
+  } catch (error) {
+    if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;
+    throw error;
+  }
 }
 
 /**

@@ -4,9 +4,11 @@ import type { Part } from "@triad/protocol";
 import { isId, ROUTING_AGENT, TriadError } from "@triad/protocol";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { Door, DoorCall } from "../../api/http/routes/door-routes.ts";
-import { type ChatRequest, Chats, type ChatTask, type Said } from "../chats/chats.ts";
+import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
+import { type ChatTask, takeChat } from "../chats/chats.ts";
 import { dataLine, sendEvents } from "../desk/send-events.ts";
 import type { DoorPorts } from "../door-ports.ts";
+import { answersTo } from "../parts/questions.ts";
 import { partsOf } from "../parts/task-parts.ts";
 import { type About, completion, completionChunks } from "./chat-completions.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
@@ -16,7 +18,7 @@ import { type AnswerParts, answerParts } from "./shown-answer.ts";
 
 /** Agents shown by GET /v1/models. */
 const MODELS_MAX = 1_000;
-const RESPONSE_ID = /^resp_(.+?)(?:~\d+)?$/;
+const RESPONSE_ID = /^resp_(.+?)(?:~(\d+))?$/;
 const MS_PER_SECOND = 1_000;
 
 export function openAiDoor(ports: DoorPorts): Door {
@@ -33,11 +35,9 @@ export function openAiDoor(ports: DoorPorts): Door {
 
 class OpenAiDoor {
   private readonly ports: DoorPorts;
-  private readonly chats: Chats;
 
   constructor(ports: DoorPorts) {
     this.ports = ports;
-    this.chats = new Chats(ports);
   }
 
   async models(): Promise<object> {
@@ -54,7 +54,7 @@ class OpenAiDoor {
     const said = messages.map((message, at) => messageIn(message, `messages.${at}`));
     const asked = askedIn(body, said, "messages");
     const withUsage = isFields(options) && options["include_usage"] === true;
-    return this.answer(call, asked, {}, (parts, { task }) => {
+    return this.answer(call, asked, undefined, (parts, { task }) => {
       const about = this.about(`chatcmpl-${task}`, asked);
       if (!asked.stream) return completion(parts, about);
       return chunksAsEvents(completionChunks(parts, about, withUsage));
@@ -66,12 +66,10 @@ class OpenAiDoor {
     const { input, instructions, previous_response_id: previous } = body;
     const said = [...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []), ...messagesIn(input)];
     const asked = askedIn(body, said, "input");
-    const after = previous === undefined || previous === null ? undefined : RESPONSE_ID.exec(String(previous))?.[1];
-    if (typeof previous === "string" && (after === undefined || !isId(after)))
-      throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${previous}.`, [{ path: "previous_response_id" }]);
-    return this.answer(call, asked, after === undefined ? {} : { after }, (parts, { task, answered }) => {
+    return this.answer(call, asked, typeof previous === "string" ? responseNamed(previous) : undefined, (parts, { task, answered }) => {
       // A task has a response for each question, and one for its end.
-      const id = `resp_${task}${answered === undefined ? "" : `~${this.ports.state.task(task)?.resolutions.length ?? 0}`}`;
+      const answers = answered === undefined ? 0 : answersTo(this.ports.state, this.ports.reads.found(task)).length;
+      const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
       const events = new Response({ ...this.about(id, asked), previous: typeof previous === "string" ? previous : null }).events(parts);
       return asked.stream ? numbered(events) : lastResponse(events);
     });
@@ -85,15 +83,14 @@ class OpenAiDoor {
   private async answer(
     call: DoorCall,
     { said, agent, user }: Asked,
-    more: Pick<ChatRequest, "after">,
+    after: ChatRequest["after"],
     write: (parts: AnswerParts, task: ChatTask) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
   ): Promise<unknown> {
     const { request, signal } = call;
     const { "idempotency-key": key, "x-stainless-retry-count": retries } = request.headers;
-    const task = await this.chats.take({
-      ...{ caller: request.caller, body: [request.url, request.body], said, repeats: Number(retries ?? 0) > 0, ...more },
-      ...(agent === undefined ? {} : { agent }),
-      ...(user === undefined ? {} : { user }),
+    const task = await takeChat(this.ports, {
+      ...{ caller: request.caller, body: [request.url, request.body], said, agent, after, repeats: Number(retries ?? 0) > 0 },
+      ...{ inBody: { user }, inHeaders: namesIn(request.headers) },
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
     const answer = write(answerParts(this.partsOf(task, signal), task.answered), task);
@@ -109,6 +106,13 @@ class OpenAiDoor {
       else yield part;
     }
   }
+}
+
+/** Ids with `~0` come from feature level 2, which does not count the answers to called agents. */
+function responseNamed(id: string): ChatRequest["after"] {
+  const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
+  if (!isId(task)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [{ path: "previous_response_id" }]);
+  return { task, answers: answers === "0" ? undefined : Number(answers ?? 0) };
 }
 
 function messagesIn(input: unknown): readonly Said[] {

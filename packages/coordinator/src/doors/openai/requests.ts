@@ -1,6 +1,6 @@
 /** Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each agent has its own. What would change the answer is refused. */
 import { isToken, limits, TriadError } from "@triad/protocol";
-import type { Said } from "../chats/chats.ts";
+import type { Said } from "../chats/chat-request.ts";
 import { unfit } from "./errors.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -89,9 +89,9 @@ export function messageIn(message: unknown, param: string): Said {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
   const by = SPEAKERS[String(message["role"])];
   if (by === undefined) throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
-  const { content, tool_calls: calls } = message;
+  const { content, name, tool_calls: calls } = message;
   const text = textIn(content, `${param}.content`);
-  return { by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text };
+  return { by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text, ...(typeof name === "string" ? { name } : {}) };
 }
 
 function textIn(content: unknown, param: string): string {

@@ -1,0 +1,80 @@
+/**
+ * Finds the task that wrote the agent's last message in a chat. A new conversation is always better than somebody else's.
+ *
+ * - E1: A task fits if it got the same history, and wrote that message. It still fits when its chat has gone on, because people regenerate and edit.
+ * - E2: In a chat with an id, the latest one that fits is taken. Without an id, exactly one must fit.
+ * - E3: If the person is known, all that fit are their own. Then those with the same system messages come first, and an open question comes before those that
+ *   are over.
+ */
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
+import { type ChatDigests, type ChatNames, type ChatRequest, isPersonal, namesOf, type Said } from "./chat-request.ts";
+import { wasTold } from "./history.ts";
+
+export interface Earlier {
+  readonly task: TaskRecord;
+  /** Set if the message was a question. */
+  readonly question?: AskedBefore;
+}
+
+export interface Search {
+  readonly state: StateReader;
+  readonly request: ChatRequest;
+  readonly digests: ChatDigests;
+  /** Whether an earlier try of this request has answered a question of the task. */
+  readonly isRepeatedIn: (task: TaskRecord) => boolean;
+}
+
+export function earlierTask(search: Search, lastAnswer: number): Earlier | undefined {
+  const { state, request, digests } = search;
+  const { said, caller, inBody, inHeaders } = request;
+  if (lastAnswer < 0) return undefined;
+  const before = said.slice(0, lastAnswer);
+  const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
+    chosen(search, fitting(state, tasks, said[lastAnswer]?.text ?? ""), names, before);
+  const own = tasksOf(state, digests.chat(before));
+  const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
+  if (isNamedAnew && own.length > 0) return choose(own, namesOf(request));
+  // These digests say nothing of system messages, and nothing of headers.
+  const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
+  const byKey = tasksOf(state, digests.chatByKey(before)).filter(
+    (task) => task.user === inBody.user && !own.some(({ id }) => id === task.id) && (!needsSameSystem || wasTold(state, task, before)),
+  );
+  return choose([...byKey, ...own], inBody);
+}
+
+/** The oldest first. */
+export function tasksOf(state: StateReader, digest: string): readonly TaskRecord[] {
+  return (state.request(digest)?.tasks ?? []).flatMap(({ task }) => state.task(task) ?? []);
+}
+
+/** Follows E1. */
+function fitting(state: StateReader, tasks: readonly TaskRecord[], message: string): readonly Earlier[] {
+  return tasks.flatMap((task) => {
+    if (isAnsweredWith(task, message)) return [{ task }];
+    const question = questionIn(state, task, message);
+    return question === undefined ? [] : [{ task, question }];
+  });
+}
+
+function chosen(
+  { state, request, isRepeatedIn }: Search,
+  all: readonly Earlier[],
+  names: ChatNames,
+  before: readonly Said[],
+): Earlier | undefined {
+  if (all.length <= 1 || names.chat !== undefined) return all.at(-1); // Follows E2.
+  if (!isPersonal(request.caller, names)) return undefined;
+  const repeated = all.findLast(({ task }) => isRepeatedIn(task));
+  if (repeated !== undefined) return repeated;
+  // Follows E3.
+  const alike = preferring(all, ({ task }) => wasTold(state, task, before));
+  const left = preferring(alike, ({ question }) => question?.isOpen === true);
+  return left.length === 1 ? left[0] : undefined;
+}
+
+function preferring(all: readonly Earlier[], isBetter: (one: Earlier) => boolean): readonly Earlier[] {
+  const better = all.filter(isBetter);
+  return better.length === 0 ? all : better;
+}

@@ -1,0 +1,44 @@
+/** What a conversation knows of its chat, and what a new task is told of it. */
+import { limits, type Observation, utf8Length } from "@triad/protocol";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { Said } from "./chat-request.ts";
+
+/** What was said in a conversation up to the end of this task. */
+export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
+  return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
+    const task = state.task(id);
+    if (task === undefined || task.place > last.place) return [];
+    const { input = "", observations = [] } = state.input(id) ?? {};
+    const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
+    return [...observations, { by: "user", text: input }, { by: "assistant", text: output }];
+  });
+}
+
+export const systemMessages = (said: readonly Said[]): readonly Said[] =>
+  said.filter(({ by, text }) => by === "system" && text.trim() !== "");
+
+/** Whether the system messages of this chat are the latest ones that the task was told. */
+export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
+  const wanted = systemMessages(said);
+  const told = systemMessages(historyOf(state, task));
+  if (wanted.length === 0) return told.length === 0;
+  return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
+}
+
+/**
+ * The history for an agent. If it has more messages than a task may have observations, the oldest ones become one. If it is too long, the oldest are left out.
+ */
+export function observed(history: readonly Said[], inputBytes: number): readonly Observation[] {
+  const kept: Said[] = [];
+  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length;
+  for (const one of history.toReversed()) {
+    left -= utf8Length(one.text) + one.by.length + 3;
+    if (left < 0) break;
+    if (one.text !== "") kept.unshift({ by: one.by, text: one.text });
+  }
+  const single = kept.slice(-(limits.OBSERVATIONS_MAX - 1));
+  const joined = kept.slice(0, kept.length - single.length);
+  if (joined.length === 0) return single;
+  return [{ by: "history", text: joined.map(({ by, text }) => `${by}: ${text}`).join("\n") }, ...single];
+}
