@@ -253,6 +253,17 @@ describe("a space", () => {
 signInSuite(() => ({ url: triad.url, owner }));
 
 describe("a key", () => {
+  it("names its maker, expires with it, and is revoked with it", async () => {
+    const maker = await owner.addKey({ name: "brief", can: ["operate"], lifetimeMs: 600_000 });
+    secrets.set("brief", maker.secret);
+    const made = await (await send("brief", "POST", "/v1/keys", { name: "heir", can: ["read"] })).json();
+    secrets.set("heir", made.secret);
+    expect([maker, made]).toMatchObject([{ madeBy: "owner" }, { madeBy: "brief", expiresAt: maker.expiresAt }]);
+    expect((await send("heir", "GET", "/v1/me")).status).toBe(200);
+    await owner.removeKey("brief");
+    expect((await send("heir", "GET", "/v1/me")).status).toBe(401);
+  });
+
   it("is refused once it is revoked or has expired, and what it did stays known", async () => {
     const task = tasks.get("acme") ?? "";
     expect((await send("support@acme", "POST", `/v1/tasks/${task}/effects/1`, { answer: "yes" })).status).toBe(200);

@@ -18,6 +18,10 @@ const KEYS = {
   stranger: { space: "beta", can: ["operate"] },
 } as const;
 
+interface Settings {
+  readonly mcpModelApproves?: boolean;
+}
+
 export class House {
   readonly keys: Record<keyof typeof KEYS, string> = { full: "", renewed: "", web: "", form: "", neighbour: "", stranger: "" };
   folder = "";
@@ -26,8 +30,8 @@ export class House {
   #running: OneProcess | undefined;
   #inputs = 0;
 
-  constructor() {
-    beforeAll(() => this.#start());
+  constructor(settings: Settings = {}) {
+    beforeAll(() => this.#start(settings));
     afterAll(async () => {
       await this.#running?.close();
       rmSync(this.folder, { recursive: true, force: true });
@@ -54,11 +58,12 @@ export class House {
       fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), authorization: `Bearer ${key}` } });
   }
 
-  async #start(): Promise<void> {
+  async #start(settings: Settings): Promise<void> {
     this.folder = mkdtempSync(join(tmpdir(), "triad-doors-"));
     this.#running = await startOneProcess({
       ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams/doors.ts") },
       ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token: TOKEN, log: pino({ level: "silent" }) },
+      ...settings,
       onFatal: (error) => {
         throw error;
       },

@@ -15,6 +15,21 @@ async function use(client: Client | OlderClient, name: string, input: Record<str
   return { ...(structuredContent as object), text: (content as { text: string }[])[0]?.text, isError };
 }
 
+async function withoutForms(house: House): Promise<Client> {
+  const client = new Client(ME);
+  await client.connect(new StreamableHTTPClientTransport(new URL(`${house.url}/mcp`), { fetch: house.fetchWith(house.keys.full) }));
+  onTestFinished(() => client.close());
+  return client;
+}
+
+export function trustedModelSuite(house: House): void {
+  it("approves a tool with `answer`", async () => {
+    const client = await withoutForms(house);
+    const asked = await use(client, "ask", { message: "pay", agent: "cashier" });
+    expect(await use(client, "answer", { ...asked, answer: "yes" })).toMatchObject({ text: "One moment. R-650" });
+  });
+}
+
 export function mcpSuite(house: House): void {
   /** @param answers what a person does with the forms, in order */
   async function connect(key: string, answers: ElicitResult[] = [], forms: unknown[] = []): Promise<Client> {
@@ -60,9 +75,7 @@ export function mcpSuite(house: House): void {
     expect(await use(client, "answer", asked)).toMatchObject({ text: "One moment. R-650" });
     expect(forms).toHaveLength(3);
 
-    const formless = new Client(ME);
-    await formless.connect(new StreamableHTTPClientTransport(new URL(`${house.url}/mcp`), { fetch: house.fetchWith(house.keys.full) }));
-    onTestFinished(() => formless.close());
+    const formless = await withoutForms(house);
     const relayed = JSON.stringify({ to: `${house.url}/.well-known/agent-card.json?agent=cashier`, key: house.keys.full, input: "pay" });
     for (const order of [
       { message: "pay", agent: "cashier" },

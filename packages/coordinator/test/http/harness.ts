@@ -1,6 +1,6 @@
 /** A server with the fake coordinator, its log in memory, and the check that every error answer must pass. */
 import { randomBytes } from "node:crypto";
-import { ERRORS, errorFromBody, isErrorCode } from "@triad/protocol";
+import { ERRORS, errorFromBody, FEATURE_LEVEL, isErrorCode } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import { pino } from "pino";
 import { expect } from "vitest";
@@ -45,7 +45,14 @@ function accessInMemory(token: string | undefined): Pick<HttpServerOptions, "acc
   };
   const reads = { current: async () => undefined };
   return {
-    access: new AccessApi({ state, clock, randomBytes, reads, commands: { write } }),
+    access: new AccessApi({
+      replica: { level: FEATURE_LEVEL },
+      state,
+      clock,
+      randomBytes,
+      reads,
+      commands: { write },
+    }),
     guard: new Guard({ ...(token === undefined ? {} : { token }), state, clock, hasLeader: () => true }),
   };
 }
