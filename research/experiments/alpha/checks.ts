@@ -17,7 +17,7 @@ export function checksOf(
   stale: readonly Stale[],
   graphs: number,
 ): readonly Check[] {
-  return [...growthChecks(runs, graphs), ...boundaryChecks(boundaries, stale), counterCheck(counters), ...policyChecks(policies, runs)];
+  return [...growthChecks(runs, graphs), ...boundaryChecks(boundaries, stale), counterCheck(counters), ...policyChecks(policies)];
 }
 
 function growthChecks(runs: readonly AtAlpha[], graphs: number): readonly Check[] {
@@ -25,7 +25,7 @@ function growthChecks(runs: readonly AtAlpha[], graphs: number): readonly Check[
   const error = growthErrorOf(runs);
   const turns = Math.max(...inTurn.map((run) => run.error));
   return [
-    { what: "team graphs on the live cluster", expected: `at least ${GRAPHS_MIN}`, measured: String(graphs), holds: graphs >= GRAPHS_MIN },
+    { what: "team graphs", expected: `at least ${GRAPHS_MIN}`, measured: String(graphs), holds: graphs >= GRAPHS_MIN },
     {
       what: "growth per round compared with its formula, worst run",
       expected: "1e-6",
@@ -60,10 +60,10 @@ function boundaryChecks(boundaries: Boundaries, stale: readonly Stale[]): readon
     within("boundary, agents in turn, α(λ + β)", 2, boundaries.turns),
     ...[0, 1, 2, 3, 4].map((staleness) => {
       const boundariesThere = at(staleness).map(({ boundary }) => boundary);
-      return within(`boundary at ${staleness} stale rounds (core)`, at(staleness)[0]?.theory ?? Number.NaN, boundariesThere);
+      return within(`boundary at ${staleness} stale rounds`, at(staleness)[0]?.theory ?? Number.NaN, boundariesThere);
     }),
     {
-      what: "1/(2L) with 2 and with 3 stale rounds (core)",
+      what: "1/(2L) with 2 and with 3 stale rounds",
       expected: "shrinks; grows",
       measured: [2, 3].map((staleness) => Math.max(...at(staleness).map(({ growthAtHalf }) => growthAtHalf)).toFixed(4)).join("; "),
       holds: stale.length > 0 && stale.every(({ staleness, growthAtHalf }) => (staleness <= 2 ? growthAtHalf < 1 : growthAtHalf > 1)),
@@ -81,7 +81,7 @@ function counterCheck(counters: readonly Counter[]): Check {
   };
 }
 
-function policyChecks(policies: readonly Policy[], runs: readonly AtAlpha[]): readonly Check[] {
+function policyChecks(policies: readonly Policy[]): readonly Check[] {
   const ran = policies.filter(({ refused }) => refused === null);
   const refused = policies.length - ran.length;
   const isRight = ({ policy, alphaL, refused: code }: Policy): boolean =>
@@ -95,16 +95,10 @@ function policyChecks(policies: readonly Policy[], runs: readonly AtAlpha[]): re
       holds: refused > 0 && ran.some(({ policy }) => policy === "clamp") && policies.every(isRight),
     },
     {
-      what: "reject and clamp: ‖C‖ of every committed step",
+      what: "reject and clamp: ‖C‖ of every step",
       expected: "finite, at most 1",
       measured: `at most ${normMax.toFixed(4)}, over ${ran.reduce((sum, { steps }) => sum + steps, 0)} steps`,
       holds: ran.length > 0 && ran.every(({ finite }) => finite) && normMax <= NORM_MAX,
-    },
-    {
-      what: "unsafe: the stored contexts",
-      expected: "always finite",
-      measured: `up to ${Math.max(...runs.map(({ largest }) => largest)).toExponential(1)}, ${runs.filter(({ refusedAt }) => refusedAt !== null).length} runs ended with a refusal`,
-      holds: runs.length > 0 && runs.every(({ finite }) => finite),
     },
   ];
 }

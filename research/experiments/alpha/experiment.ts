@@ -2,7 +2,6 @@
 import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions, Profile, RunContext } from "../harness/experiment.ts";
 import { counterExamples } from "./counter-examples.ts";
 import { BETA, graphsOf, LAMBDA, scaledToL } from "./graphs.ts";
-import { Lab } from "./lab.ts";
 import { policyRuns } from "./policy-runs.ts";
 import { staleBoundary, staleGrowth, staleTheory } from "./stale.ts";
 import { summariseAlpha } from "./summary.ts";
@@ -10,15 +9,11 @@ import { type UnsafeOptions, unsafeRuns } from "./unsafe-runs.ts";
 
 interface Amounts extends UnsafeOptions {
   readonly alphaLs: readonly number[];
-  /** Rounds for the largest α·L: enough to reach values that the cluster refuses. */
-  readonly roundsOfLargest: number;
   readonly policyAlphaLs: readonly number[];
   readonly policySteps: number;
   readonly staleGraphs: number;
 }
 
-/** Few, because each needs a registration, which is the slow part of a 30-second run. */
-const QUICK_POLICY_SEEDS = 2;
 const SEEDS_AT_ONCE = 10;
 const STALENESS = [0, 1, 2, 3, 4] as const;
 /** All below the paper's limit of 1/2. */
@@ -31,7 +26,6 @@ const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
     alphaLs: [0.05, 0.5, 1.75, 1.99, 2.01, 4],
     graphs: 2,
     rounds: 12,
-    roundsOfLargest: 12,
     sweeps: 4,
     policyAlphaLs: [0.5, 4],
     policySteps: 12,
@@ -41,7 +35,6 @@ const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
     alphaLs: [0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.75, 0.9, 1, 1.25, 1.5, 1.75, 1.9, 1.96, 1.99, 2.01, 2.04, 2.1, 2.25, 2.5, 3, 3.5, 4],
     graphs: 2,
     rounds: 20,
-    roundsOfLargest: 100,
     sweeps: 5,
     policyAlphaLs: POLICY_ALPHA_LS,
     policySteps: 24,
@@ -51,7 +44,6 @@ const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
     alphaLs: Array.from({ length: 80 }, (_, i) => Math.round((i + 1) * 50) / 1000).concat([1.99, 2.01]),
     graphs: 3,
     rounds: 40,
-    roundsOfLargest: 100,
     sweeps: 8,
     policyAlphaLs: POLICY_ALPHA_LS,
     policySteps: 60,
@@ -68,23 +60,21 @@ function plan({ profile, seeds }: PlanOptions): Plan {
     id: `unsafe ${alphaL} ${seeds.join(",")}`,
     seed: seeds[0] ?? 0,
     parameters: { part: "unsafe", alphaL, seeds },
-    weight: 150 * seeds.length,
+    weight: 5 * seeds.length,
   });
   return {
-    configuration: { ...amounts, lambda: LAMBDA, beta: BETA, staleness: STALENESS, counterAlphaLs: COUNTER_ALPHA_LS, version: 1 },
+    configuration: { ...amounts, lambda: LAMBDA, beta: BETA, staleness: STALENESS, counterAlphaLs: COUNTER_ALPHA_LS, version: 2 },
     dataHash: null,
     cells: [
       ...amounts.alphaLs.flatMap((alphaL) => groupsOf(numbers).map((seeds) => unsafeCell(alphaL, seeds))),
-      cell("counter-examples", 1, 150),
-      ...numbers
-        .slice(0, profile === "quick" ? QUICK_POLICY_SEEDS : seeds)
-        .map((seed) => cell("policies", seed, amounts.policyAlphaLs.length * amounts.policySteps * 3)),
+      cell("counter-examples", 1, 5),
+      ...numbers.map((seed) => cell("policies", seed, amounts.policyAlphaLs.length * amounts.policySteps * 3)),
       ...numbers.map((seed) => cell("stale", seed, 120 * amounts.staleGraphs)),
     ],
   };
 }
 
-/** Groups of seeds that run at once, as many as fit into one team. */
+/** The seeds of one cell. */
 function groupsOf(seeds: readonly number[]): readonly (readonly number[])[] {
   return Array.from({ length: Math.ceil(seeds.length / SEEDS_AT_ONCE) }, (_, i) => seeds.slice(i * SEEDS_AT_ONCE, (i + 1) * SEEDS_AT_ONCE));
 }
@@ -101,44 +91,24 @@ function staleRuns(seed: number, graphs: number): readonly Measurement["values"]
   });
 }
 
-/** The cluster starts with the first cell that needs it. */
-class AlphaRunner implements CellRunner {
-  readonly #context: RunContext;
-  readonly #amounts: Amounts;
-  #lab: Lab | undefined;
-
-  constructor(context: RunContext) {
-    this.#context = context;
-    this.#amounts = AMOUNTS[context.profile];
+function valuesOf({ parameters, seed }: Cell, amounts: Amounts): readonly Measurement["values"][] {
+  switch (parameters["part"]) {
+    case "unsafe":
+      return unsafeRuns(parameters["seeds"] as readonly number[], Number(parameters["alphaL"]), amounts);
+    case "policies":
+      return policyRuns(seed, amounts.policyAlphaLs, amounts.policySteps);
+    case "stale":
+      return staleRuns(seed, amounts.staleGraphs);
+    default:
+      return counterExamples(COUNTER_ALPHA_LS, COUNTER_ROUNDS);
   }
+}
 
-  async run({ parameters, seed }: Cell): Promise<readonly Measurement[]> {
-    const amounts = this.#amounts;
-    const part = String(parameters["part"]);
-    if (part === "stale") {
-      return staleRuns(seed, amounts.staleGraphs).map((values) => ({ clock: "virtual", model: "none", where: "core", values }));
-    }
-    if (this.#lab === undefined) this.#context.say("starting three coordinators");
-    this.#lab ??= await Lab.begin(this.#context.signal);
-    this.#context.say(part === "unsafe" ? `α·L ${parameters["alphaL"]}` : `${part}, seed ${seed}`);
-    const rows =
-      part === "unsafe"
-        ? await this.#unsafe(this.#lab, Number(parameters["alphaL"]), parameters["seeds"] as readonly number[])
-        : part === "policies"
-          ? await policyRuns(this.#lab, seed, amounts.policyAlphaLs, amounts.policySteps)
-          : await counterExamples(this.#lab, COUNTER_ALPHA_LS, COUNTER_ROUNDS);
-    return rows.map((values) => ({ clock: "wall", model: "none", where: "live cluster", values }));
-  }
-
-  #unsafe(lab: Lab, alphaL: number, seeds: readonly number[]) {
-    const { alphaLs, rounds, roundsOfLargest } = this.#amounts;
-    const steps = alphaL === Math.max(...alphaLs) ? roundsOfLargest : rounds;
-    return unsafeRuns(lab, seeds, alphaL, { ...this.#amounts, rounds: steps });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#lab?.[Symbol.asyncDispose]();
-  }
+function runnerOf({ profile }: RunContext): CellRunner {
+  return {
+    run: async (cell) => valuesOf(cell, AMOUNTS[profile]).map((values) => ({ clock: "virtual", model: "none", where: "core", values })),
+    [Symbol.asyncDispose]: async () => undefined,
+  };
 }
 
 export const experiment: Experiment = {
@@ -152,6 +122,6 @@ export const experiment: Experiment = {
     "Negative control: the growth per round is compared with its formula at every α·L, so a faulty harness would fail; `reject` and `clamp` must stay finite at the same α.",
   seeds: { quick: 10, default: 10, full: 20 },
   plan,
-  begin: async (context) => new AlphaRunner(context),
+  begin: async (context) => runnerOf(context),
   summarise: summariseAlpha,
 };

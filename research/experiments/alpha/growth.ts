@@ -1,5 +1,5 @@
 /**
- * Measures growth per round from committed values. These are float32, so each commit rounds a component by up to 6e-8 of its size. If the distance from the
+ * Measures growth per round from contexts. These are float32, so each move rounds a component by up to 6e-8 of its size. If the distance from the
  * fixed point shrinks, it is measured from the start, only while it is still a good part of the initial distance. If it grows, it is measured over the later
  * half, where rounding errors are relatively small. Pure.
  */
@@ -14,7 +14,7 @@ export interface Growth {
   readonly rounds: number;
 }
 
-/** `values[t]` is one coordinate after t rounds. Values that no longer change, because a step was refused, are ignored. */
+/** `values[t]` is one coordinate after t rounds. Values that no longer change are ignored. */
 export function growthOf(values: readonly number[], fixedPoint: number): Growth {
   const distances = values.map((value) => Math.abs(value - fixedPoint));
   const start = distances[0] ?? Number.NaN;

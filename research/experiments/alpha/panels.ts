@@ -17,7 +17,7 @@ export function growthPanel(runs: readonly AtAlpha[]): Panel {
   const theory = Array.from({ length: 80 }, (_, i) => (i + 1) / 20);
   return {
     kind: "lines",
-    title: "Growth per committed round, live cluster",
+    title: "Growth per round",
     x: { label: "α·L", from: 0, to: 4 },
     y: { label: "distance after ÷ before; below 1 it converges", from: 0, to: 3 },
     series: [
@@ -41,7 +41,7 @@ export function shrinkingPanel(runs: readonly AtAlpha[]): Panel {
   };
   return {
     kind: "lines",
-    title: "Share of runs that converge, live cluster",
+    title: "Share of runs that converge",
     x: { label: "α·L, or α(λd + β) if one steps at a time", from: 0, to: 4 },
     y: { label: "share of graphs", from: 0, to: 1 },
     series: [

@@ -9,9 +9,6 @@ export interface UnsafeRun {
   readonly growth: number;
   readonly theory: number;
   readonly error: number;
-  readonly refusedAt: number | null;
-  readonly finite: boolean;
-  readonly largest: number;
 }
 
 export interface AtAlpha extends UnsafeRun {

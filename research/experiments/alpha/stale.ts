@@ -1,6 +1,5 @@
 /**
- * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (protocol/src/negotiation) without
- * a cluster, because a cluster's apply never reads an old state.
+ * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (protocol/src/negotiation).
  */
 import { type TransitionField, transitionStep, type Vector } from "../../../packages/protocol/src/negotiation/transition-step.ts";
 import { LAMBDA, type Weights } from "./graphs.ts";

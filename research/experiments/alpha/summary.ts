@@ -1,5 +1,5 @@
 /** Summarises the rows of `experiment alpha`. Pure. */
-import { mean, median } from "../../../bench/shared/statistics.ts";
+import { mean } from "../../../bench/shared/statistics.ts";
 import { bootstrap, shown } from "../../shared/estimates.ts";
 import type { Row, Summary } from "../harness/experiment.ts";
 import { checksOf } from "./checks.ts";
@@ -28,7 +28,6 @@ export function summariseAlpha(rows: readonly Row[]): Summary {
       (run): AtAlpha => ({ ...run, seed: Number(values["seed"]), alphaL: Number(parameters["alphaL"]) }),
     ),
   );
-  const msPerRound = median(partOf(rows, "unsafe").map(({ values }) => Number(values["msPerCommittedRound"])));
   const boundaries = { together: boundariesOf(runs, "together"), one: boundariesOf(runs, "one"), turns: boundariesOf(runs, "turns") };
   const counters = valuesOf<Counter>(rows, "counter-examples");
   const policies = valuesOf<Policy>(rows, "policies");
@@ -42,22 +41,21 @@ export function summariseAlpha(rows: readonly Row[]): Summary {
   const cautious = rounds.find(({ alphaL }) => alphaL === PAPER_ALPHA_L)!;
   return {
     sentence:
-      `On ${graphs} team graphs on a live cluster (3 coordinators, no model), teams whose agents all step at once converge up to α·L = ${shown(together, 3)}, ` +
+      `On ${graphs} team graphs (the product's step function, no model), teams whose agents all step at once converge up to α·L = ${shown(together, 3)}, ` +
       `${(together.value / PAPER_ALPHA_L).toFixed(1)} times the paper's 1/(2L); their distance from the fixed point changes by the factor |1 − α·L| per round, with an error of at most ${growthErrorOf(runs).toExponential(0)}. If agents step in turn, the limit is α(λ + β) = ${shown(bootstrap(boundaries.turns, mean), 3)}. ` +
       `In these cases, 1/(2L) is only cautious, and needs ${(cautious.value / best.value).toFixed(1)} times as many rounds as the best measured step size (with β/L = ${BETA}). It protects agents that use a state ` +
-      `that is up to two rounds old (limit ${mean(at(2)).toFixed(3)}, measured in the core). It does not protect them at three rounds (${mean(at(3)).toFixed(3)}), nor on critique cycles and f(x) = −x, which diverge at every tested α·L (${triedOf(counters)}).`,
+      `that is up to two rounds old (limit ${mean(at(2)).toFixed(3)}). It does not protect them at three rounds (${mean(at(3)).toFixed(3)}), nor on critique cycles and f(x) = −x, which diverge at every tested α·L (${triedOf(counters)}).`,
     tables: [boundaryTable(boundaries, stale, sizesOf(runs, "turns")), growthTable(runs), policyTable(policies)],
     checks,
     picture: {
       description:
         "Growth per round against α·L: the measured points lie on |1 − α·L| and cross 1 at 2, not at one half. Share of runs that converge against α·L, by schedule. " +
         "The boundary falls with the age of the state that agents read. Rounds to 1 % against α·L.",
-      caption: `Live cluster, 3 coordinators with fsync, no model, wall clock: ${runs.length} runs, ${graphs} graphs of ${sizesOf(runs, "together")} agents, seeds 1 … ${Math.max(...runs.map(({ seed }) => seed))}; of ${sizesOf(runs, "turns")} for agents in turn. Dots of growth: seeds 1 … ${DRAWN_SEEDS}. Stale states: core only. Rounds to 1 % are calculated from the measured growth.`,
+      caption: `The product's step function, no cluster, no model: ${runs.length} runs, ${graphs} graphs of ${sizesOf(runs, "together")} agents, seeds 1 … ${Math.max(...runs.map(({ seed }) => seed))}; of ${sizesOf(runs, "turns")} for agents in turn. Dots of growth: seeds 1 … ${DRAWN_SEEDS}. Rounds to 1 % are calculated from the measured growth.`,
       panels: [growthPanel(runs), shrinkingPanel(runs), stalePanel(stale), roundsPanel(rounds)],
     },
     figures: {
       graphs,
-      msPerCommittedRound: msPerRound,
       boundaryTogether: mean(boundaries.together),
       boundaryOne: mean(boundaries.one),
       boundaryTurns: mean(boundaries.turns),
@@ -69,9 +67,9 @@ export function summariseAlpha(rows: readonly Row[]): Summary {
     },
     caveats: [
       "L is the Lipschitz constant of the quadratic field that the product uses. For other losses, the boundary depends on their curvature.",
-      "Contexts are stored as float32, with an error of 6e-8 of a component per commit. So growth is measured only while the distance from the fixed point is at least a tenth of its start, and with a tolerance of 1e-6.",
-      `Moving all agents at once, declared edges and one round per commit exist only in the experiment (stepPolicy unsafe, a flag in the log). The product moves the finisher and the receiver, four rounds each, with uniform or trust weights.`,
-      "In the product, apply never reads a stale state, so staleness was measured with its step function, without a cluster.",
+      "Contexts are float32, with an error of 6e-8 of a component per round. So growth is measured only while the distance from the fixed point is at least a tenth of its start, and with a tolerance of 1e-6.",
+      `Moving all agents at once, declared edges and one round per step exist only in the experiment. The product moves the finisher and the receiver, four rounds each, with uniform or trust weights.`,
+      "In the product, the negotiation never reads a stale state. Staleness exists only in the experiment.",
     ],
   };
 }

@@ -21,9 +21,9 @@ export function boundaryTable(boundaries: Boundaries, stale: readonly Stale[], t
     title: "The largest step size that converges (one agent at a time: × 1/(2L̄) at the product's λ = 1, β = .2)",
     columns: ["who steps, with which state", "theory", "measured, mean [95 % over graphs]", "all graphs", "× 1/(2L)", "where"],
     rows: [
-      row("all at once, fresh state (α·L)", 2, boundaries.together, "live cluster"),
-      row("always the same agent (α(λd + β))", 2, boundaries.one, "live cluster", ofDefaults(boundaries.one)),
-      row(`agents in turn, uniform teams of ${turns} (α(λ + β))`, 2, boundaries.turns, "live cluster", ofDefaults(boundaries.turns)),
+      row("all at once, fresh state (α·L)", 2, boundaries.together, "core"),
+      row("always the same agent (α(λd + β))", 2, boundaries.one, "core", ofDefaults(boundaries.one)),
+      row(`agents in turn, uniform teams of ${turns} (α(λ + β))`, 2, boundaries.turns, "core", ofDefaults(boundaries.turns)),
       ...[1, 2, 3, 4].map((staleness) => {
         const these = stale.filter((one) => one.staleness === staleness);
         const words = `all at once, ${staleness} round${staleness === 1 ? "" : "s"} old (α·L)`;
@@ -43,7 +43,7 @@ export function growthTable(runs: readonly AtAlpha[]): Table {
     runs.filter((run) => run.alphaL === alphaL && run.schedule === schedule);
   const growths = (some: readonly AtAlpha[]): string => mean(some.map(({ growth }) => growth)).toFixed(6);
   return {
-    title: "Growth per committed round on the live cluster, no model (below 1: converges)",
+    title: "Growth per round, no model (below 1: converges)",
     columns: ["α·L", "all at once", "|1 − α·L|", "the mean, all at once", "|1 − α·β|", "one agent", "worst error", "in turn, per sweep"],
     rows: [...new Set(runs.map(({ alphaL }) => alphaL))]
       .sort((a, b) => a - b)
@@ -68,7 +68,7 @@ export function growthTable(runs: readonly AtAlpha[]): Table {
 export function policyTable(policies: readonly Policy[]): Table {
   const groups = Map.groupBy(policies, ({ policy, alphaL }) => `${policy} ${alphaL}`);
   return {
-    title: "The product's policies at the same step sizes, live cluster, no model (α·L̄, L̄ = 2λ + β)",
+    title: "The product's policies at the same step sizes, no model (α·L̄, L̄ = 2λ + β)",
     columns: ["policy", "α·L̄ declared", "teams", "refused", "steps", "largest ‖C‖"],
     rows: [...groups.values()].map((all) => {
       const [first] = all;

@@ -55,7 +55,7 @@ const logSegmentBytes = onlyEnv("TRIAD_LOG_SEGMENT_BYTES", "logSegmentBytes", 4_
 const logTailEntries = onlyEnv("TRIAD_LOG_TAIL_ENTRIES", "logTailEntries", 0, 1e9);
 const logTailBytes = onlyEnv("TRIAD_LOG_TAIL_BYTES", "logTailBytes", 0, 1024 * GIB);
 const logBytesMax = onlyEnv("TRIAD_LOG_BYTES_MAX", "logBytesMax", 4_096, 1024 * GIB);
-/** Marks the cluster as an experiment's (`triad experiment alpha`). It is set when the cluster is created, and its log keeps it for good. */
+/** Marks the cluster as an experiment's, which accepts teams with stepPolicy `unsafe`. It is set when the cluster is created, and its log keeps it for good. */
 const experiment: Setting<boolean> = {
   flag: "TRIAD_EXPERIMENT",
   env: "TRIAD_EXPERIMENT",
