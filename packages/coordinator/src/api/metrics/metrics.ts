@@ -149,7 +149,7 @@ export class Metrics {
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
     const rejected = this.#labelled(
       "triad_step_rejected_total",
-      "Negotiated steps that were refused or shortened. From feature level 2 on, this is a sample: each scrape looks only at the latest step. Take the maximum over coordinators, not the sum.",
+      "Negotiated steps that were refused or shortened. This is a sample: each scrape looks only at the latest step. Take the maximum over coordinators, not the sum.",
       "reason",
     );
     this.stepRejected = new ReasonCounter(rejected, STEP_REJECTIONS);
