@@ -1,7 +1,9 @@
 /** Routing by meaning, with the product's rules and router but without a cluster. All sentences were made up for this test. */
+
 import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
+import { teamWarnings } from "../packages/agent-worker/src/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
 
 const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({
@@ -35,8 +37,15 @@ test("reads names, tools and descriptions, and examples in a language that the t
   expect(texts.map((text) => desk.explain(text).agent)).toEqual(["carRepair", "a0", "a1", "a2", "a3"]);
 });
 
-test("beside agents with examples, one without gets only texts that are clearly its own", async () => {
-  await using desk = new RouterDesk(teamOf([HEALTH, agent("front", "", { examples: ["I have a question"] })]));
+test("in a team that has only examples, an agent without them gets no text, and the start says so", async () => {
+  const team = teamOf([HEALTH, agent("front", "", { examples: ["I have a question"] })]);
+  await using desk = new RouterDesk(team);
+  expect(desk.explain("which medicine helps against pain").agent).toBe("front");
+  expect([teamWarnings(team), teamWarnings(teamOf())]).toEqual([[expect.stringContaining("no bare texts: a3.")], []]);
+});
+
+test("beside agents with a description, one without gets only texts that are clearly its own", async () => {
+  await using desk = new RouterDesk(teamOf([HEALTH, agent("front", "", { description: "I have a question" })]));
   expect([ODD, "which medicine helps against pain"].map((text) => desk.explain(text).agent)).toEqual(["front", "a3"]);
 });
 

@@ -35,6 +35,7 @@ import { AgentPool } from "./services/pool/agent-pool.ts";
 import { stepSettler } from "./services/pool/step-settler.ts";
 import { WorkerSession } from "./services/pool/worker-session.ts";
 import type { CallEnd, EffectCommand, EffectRecorder, ModelTurns, StepSink, ThreadEvents, TranscriptReader } from "./services/ports.ts";
+import { teamWarnings } from "./team-warnings.ts";
 
 export interface WorkerOptions {
   /** Address of the nats-server. */
@@ -114,6 +115,7 @@ async function start(
   const threads = threadsOf(options, log, wiring);
   closers.push(() => threads.close());
   const loaded = await threads.team;
+  for (const warning of teamWarnings(loaded.manifest)) log.warn(warning);
   const metrics = metricsOf(threads, loaded.manifest, lag);
   const search = new ServerSearch();
   const connection = (await options.connection) ?? (await connect(options, search));
