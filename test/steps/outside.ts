@@ -34,15 +34,26 @@ export class Outside {
     return [...this.ledger].filter(([, keys]) => keys.size > 1).map(([label]) => label);
   }
 
-  async does(label: string, key: string, { ms, refusals }: { readonly ms: number; readonly refusals: number }): Promise<string> {
+  /** @param losses how often the deed is done, but its answer is lost */
+  async does(
+    label: string,
+    key: string,
+    { ms, refusals, losses }: Readonly<Record<"ms" | "refusals" | "losses", number>>,
+  ): Promise<string> {
     if (this.fails(label, refusals)) throw new Error("refused");
     this.ledger.set(label, (this.ledger.get(label) ?? new Set()).add(key));
     await new Promise((resolve) => (ms === 0 ? setImmediate(resolve) : setTimeout(resolve, ms)));
+    if (this.fails(`answer of ${label}`, losses)) throw new DOMException("no answer came", "TimeoutError");
     return `done ${sumOf(label) % 7}`;
   }
 
   undoes(label: string): void {
     this.ledger.delete(label);
+  }
+
+  /** A person who is asked to undo a deed does so. */
+  undoesByHand(input: string | undefined): void {
+    this.undoes((JSON.parse(input ?? "{}") as { readonly label?: string }).label ?? "");
   }
 
   /** @param times `Infinity`: nobody can mend it */

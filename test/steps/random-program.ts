@@ -11,13 +11,27 @@ const TIMELESS = ["sequence", "together", "settled", "catch", "finally", "loop",
 const TIMED = ["in order of their ends", "race", "race"] as const;
 type Several = Exclude<(typeof TIMELESS | typeof TIMED)[number], "call">;
 export type Part =
-  | { readonly kind: "deed"; readonly ms: number; readonly refusals: number; readonly isUndone: boolean; readonly isRaced: boolean }
+  | Deed
+  /** Reads a fact, which other tasks change while the step waits. */
+  | { readonly kind: "fact" }
   | { readonly kind: "ask"; readonly withinMs?: number }
   | { readonly kind: "sleep"; readonly ms: number }
   /** An error of the code itself, which passes. */
   | { readonly kind: "error"; readonly times: number }
   | { readonly kind: "call"; readonly parts: readonly Part[] }
   | { readonly kind: Several; readonly parts: readonly Part[] };
+
+interface Deed {
+  readonly kind: "deed";
+  readonly ms: number;
+  readonly refusals: number;
+  /** How often its answer is lost. */
+  readonly losses: number;
+  readonly isUndone: boolean;
+  readonly isRaced: boolean;
+  /** It is called as a model's tool is. */
+  readonly isTool: boolean;
+}
 
 export type Random = () => number;
 
@@ -60,14 +74,17 @@ export function programOf(random: Random, rules: Rules, depth: number = DEPTH, f
 }
 
 function leafOf(random: Random, { isTimed, isUndone, isRaced = false }: Rules, fate: Fate): Part {
-  const kind = oneOf(random, ["deed", "deed", "deed", "ask", "sleep", "error"] as const);
+  const kind = oneOf(random, ["deed", "deed", "deed", "ask", "sleep", "error", "fact"] as const);
   const isRefused = random() < 0.35;
   const times = 1 + below(random, 2);
   if (kind === "deed") {
     // Above the number of attempts, the task fails.
     const refusals = isTimed || fate === "out" ? 2 * times : fate === "caught" ? Number.POSITIVE_INFINITY : 0;
-    return { kind, ms: below(random, 4), refusals: isRefused ? refusals : 0, isUndone, isRaced };
+    // One lost answer is made up for at once. More of them end attempts.
+    const losses = isRefused ? 0 : oneOf(random, isTimed || fate === "out" ? [0, 0, 1, 3, 7] : [0, 0, 1]);
+    return { kind, ms: below(random, 4), refusals: isRefused ? refusals : 0, losses, isUndone, isRaced, isTool: random() < 0.3 };
   }
+  if (kind === "fact") return { kind };
   if (kind === "ask") return isTimed && random() < 0.5 ? { kind, withinMs: 1_000 * times } : { kind };
   if (kind === "sleep") return { kind, ms: 1_000 * (1 + below(random, 4)) };
   // An error of the code itself is not recorded, so it must not be caught.
@@ -103,8 +120,13 @@ async function perform(part: Part, path: string, told: string, turn: Turn, outsi
       const label = `${path} ${told}`;
       outside.reaches(turn.task, label, part.isRaced);
       const undo = part.isUndone ? { undo: () => outside.undoes(label) } : {};
-      return turn.effect("deed", { label }, (key) => outside.does(label, key, part), undo);
+      if (!part.isTool) return turn.effect("deed", { label }, (key) => outside.does(label, key, part), undo);
+      const execute = (_input: object, { key }: { readonly key: string }): Promise<string> => outside.does(label, key, part);
+      const { deed } = turn.tools({ deed: { inputSchema: {}, execute, ...undo } });
+      return deed.execute({ label }, { key: "", toolCallId: "call" } as never);
     }
+    case "fact":
+      return `${turn.facts.order} ${turn.transcript.length}`;
     case "ask": {
       const limited = part.withinMs === undefined ? {} : { deadline: part.withinMs, otherwise: "late" };
       return String(await turn.ask(`${path} ${told}?`, { ...limited, id: `${path} ${told}` }));

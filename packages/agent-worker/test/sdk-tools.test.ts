@@ -121,3 +121,16 @@ test("turn.tools refuses a tool whose calls it can't record, and passes on those
   const names = (JSON.parse(output) as string[]).map((text) => /the tool "(\w+)" has no `execute`/.exec(text)?.[1]);
   expect(names).toEqual(["agents", "chain", "runner", "missing"]);
 });
+
+test("a framework that passes the result itself to `toModelOutput`, as Mastra does, gets the result for its model", async () => {
+  const step = (turn: Turn) => {
+    const { toModelOutput } = turn.tools({ weather }).weather;
+    return turn.finish({ output: ["booked", { sky: "grey" }, null].map((result) => toModelOutput?.(result as never)) });
+  };
+  const team = defineTeam({ name: "tools", agents: [defineAgent({ name: "asker", prompt: { template: "-" }, step })] });
+  expect(JSON.parse((await runStep(team, "asker", { input: "hello" })).output)).toEqual([
+    { type: "text", value: "booked" },
+    { type: "json", value: { sky: "grey" } },
+    { type: "json", value: null },
+  ]);
+});

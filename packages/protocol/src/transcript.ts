@@ -8,6 +8,9 @@ import { TRANSCRIPT_EVENT_TYPES } from "./enums.ts";
 import { FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
 import { factsDeltaSchema, optional, type Shape, text, whole } from "./schema-parts.ts";
 
+/** The author of what the cluster itself tells a conversation, in an `observed` event with a step. No agent can have this name. */
+export const CLUSTER_VOICE = "[triad]";
+
 export const eventSchema = z.object({
   /** From 1, without gaps. */
   seq: whole,
@@ -18,7 +21,7 @@ export const eventSchema = z.object({
   /** Log time, milliseconds since the epoch. */
   at: whole,
   task: text(FULL_ID_LENGTH_MAX),
-  /** For `step`: the step's number. Otherwise 0. */
+  /** The number of the step that it is about, or 0. */
   step: whole,
   /** `step`: the agent. `observed`: who said it. `opened`: "user". `ended`: "". */
   by: text(NAME_LENGTH_MAX),

@@ -24,4 +24,5 @@ export type { ViewFact } from "./view/fact-view.ts";
 export { chooseNewest, type HandedOn, notShown } from "./view/newest-view.ts";
 export { type Meaning, relevanceOf } from "./view/relevance.ts";
 export { PROMPT_TOKENS_DEFAULT, type Prompt, renderPrompt } from "./view/render-prompt.ts";
+export { afterName, withoutName } from "./view/speaker-lines.ts";
 export type { ViewEvent } from "./view/text-view.ts";

@@ -44,22 +44,39 @@ test.each([
   expect((await starts.start()).kind).toBe(isKept ? "finished" : "waits");
 });
 
-test("turn.now() moves on with each result, and is the same in later starts", async () => {
+test.each([
+  ["now", {}, 2],
+  ["lastResultAt", {}, 3],
+  ["now", { unpinned: true }, 3],
+] as const)("turn.%s() of a step with %j has %i values, and is the same in replays", async (clock, rules, values) => {
   const seen: number[][] = [];
   const starts = new StepStarts(async (turn) => {
-    const times = [turn.now()];
+    const times = [turn[clock]()];
     await turn.effect("work", {}, () => new Promise((resolve) => setTimeout(resolve, 20)));
-    times.push(turn.now());
+    times.push(turn[clock]());
     await turn.sleep("1h");
-    seen.push([...times, turn.now()]);
+    seen.push([...times, turn[clock]()]);
     return turn.finish();
   });
-  await starts.start();
+  await starts.start(rules);
   await new Promise((resolve) => setTimeout(resolve, 20));
   starts.journal.wake();
-  for (let i = 0; i < 2; i++) await starts.start();
+  for (let i = 0; i < 2; i++) await starts.start(rules);
   const [first = []] = seen;
   expect(seen[1]).toEqual(first);
   expect(first.toSorted((a, b) => a - b)).toEqual(first);
-  expect(new Set(first).size).toBe(3);
+  expect(new Set(first).size).toBe(values);
+});
+
+test("the time of a step that began at feature level 1 stands still", async () => {
+  const starts = new StepStarts(async (turn) => {
+    const first = turn.now();
+    await turn.ask("Go on?");
+    return turn.finish({ output: turn.now() - first });
+  });
+  await starts.start();
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  starts.journal.resolve({ value: "null" });
+  const effects = starts.journal.effects.map(({ after: _after, seq: _seq, ...entry }) => entry);
+  expect(await starts.start({ unpinned: true, effects })).toMatchObject({ output: "0" });
 });

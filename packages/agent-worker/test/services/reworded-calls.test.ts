@@ -60,7 +60,7 @@ test("a prompt that was reworded in an edit of the code keeps its answer", async
   expect(starts.requests).toHaveLength(1);
 });
 
-test("an answer in the conversation is added to later messages, and does not repeat earlier model calls", async () => {
+test("in a step of an earlier release, an answer in the conversation is added to later messages, and does not repeat earlier model calls", async () => {
   const starts = new StepStarts(async (turn) => {
     const asked = await turn.generate({ messages: turn.messages() });
     await turn.ask(asked.text, { inChat: true });
@@ -68,13 +68,15 @@ test("an answer in the conversation is added to later messages, and does not rep
   });
   starts.version = "1111";
   starts.answer = ({ messages = [] }) => (messages.length === 1 ? "For how many?" : JSON.stringify(messages));
-  await starts.start({ events: [], eventsTotal: 0 });
+  await starts.start({ unpinned: true, events: [], eventsTotal: 0 });
   starts.journal.resolve({ value: '"four"' });
   const said = chainOf([
     { by: "a", text: "For how many?" },
     { by: "user", text: "four" },
   ]).map((event) => ({ ...event, type: "observed" as const, task: "t", step: 1 }));
-  const { output } = (await starts.start({ events: said, eventsTotal: 2, root: said[1]?.id ?? "" })) as { readonly output: string };
+  const { output } = (await starts.start({ unpinned: true, events: said, eventsTotal: 2, root: said[1]?.id ?? "" })) as {
+    readonly output: string;
+  };
   expect(JSON.parse(output)).toEqual([
     { role: "assistant", content: "For how many?" },
     { role: "user", content: "four\n\nin" },

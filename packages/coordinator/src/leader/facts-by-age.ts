@@ -1,12 +1,11 @@
 /** The facts of a conversation as a dispatch holds them. */
 
-import type { Fact, FactsDelta } from "@triad/protocol";
-import { factsOf } from "../rules/state/facts.ts";
+import type { Fact, Facts, FactsDelta } from "@triad/protocol";
 import type { StateReader } from "../rules/state/state-reader.ts";
 
 /** Values by name, oldest first. The worker can't tell the age of facts whose events are not part of the dispatch. */
-export function factsByAge(tx: StateReader, conversation: string): FactsDelta {
-  const facts = Object.entries(factsOf(tx, conversation));
+export function factsByAge(tx: StateReader, all: Facts): FactsDelta {
+  const facts = Object.entries(all);
   const places = new Map<string, number>();
   for (const [, { task }] of facts) {
     // A task that has been deleted is older than all others.

@@ -1,5 +1,5 @@
 /**
- * Decides which result a step's code is told next. Each start of the step tells the recorded results in the same order, and new ones after them. So the code takes
+ * Decides which result a step's code gets next. Each replay delivers the recorded results in the same order, and new ones after them. So the code takes
  * the same way: races and time limits turn out as before.
  *
  * - O1: A result waits until the calls that came before it are made again. Their code may need a moment, such as a file that it reads.

@@ -5,12 +5,12 @@ import type { Tool } from "../../turn.ts";
 /** Functions of a tool that the SDK calls, besides `execute`. None of them does the tool's work. */
 const HELPERS: ReadonlySet<string> = new Set([
   ...["description", "inputSchema", "outputSchema", "contextSchema", "needsApproval", "toModelOutput", "supportsDeferredResults"],
-  ...["onInputStart", "onInputDelta", "onInputAvailable", "id", "certain"],
+  ...["onInputStart", "onInputDelta", "onInputAvailable", "id", "certain", "undo"],
 ]);
 
 /**
  * False for tools that run at the provider, and for those whose calls the SDK hands back to the step.
- * @throws TriadError TRIAD_STEP_INVALID for a tool of an unknown framework, which would run unrecorded, and again in a later start
+ * @throws TriadError TRIAD_STEP_INVALID for a tool of an unknown framework, which would run unrecorded, and again in a replay
  */
 export function isExecuted(name: string, tool: Tool): boolean {
   if (typeof tool?.execute === "function") return true;

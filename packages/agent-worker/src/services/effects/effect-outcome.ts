@@ -57,7 +57,7 @@ export function refusalOf(result: CommandResult): TriadError {
   return errorFromBody({ code: result.code ?? "TRIAD_INTERNAL", message: result.message ?? "the cluster refused the effect" });
 }
 
-/** Tracks the size of a step's outcomes in the log, because a later start is sent all of them at once. */
+/** Tracks the size of a step's outcomes in the log, because a replay is sent all of them at once. */
 export class JournalRoom {
   private bytes = 0;
   private count = 0;
@@ -69,7 +69,7 @@ export class JournalRoom {
   /** Fits the outcome into the room that is left. `isApart`: its value is to be stored in chunks. */
   take(outcome: EffectOutcome): { readonly kept: EffectOutcome; readonly bytes: number; readonly isApart: boolean } {
     // Keep room for a reference for each effect that may still come.
-    const left = limits.EFFECTS_BYTES_MAX - this.bytes - (limits.EFFECTS_MAX - this.count) * referenceBytes(0);
+    const left = limits.EFFECTS_BYTES_MAX - this.bytes - Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
     const bytes = bytesOf(outcome);
     if (bytes <= Math.max(referenceBytes(0), Math.min(limits.INLINE_BODY_BYTES_MAX, left))) {
       this.add(bytes);

@@ -2,15 +2,15 @@
  * Failures with `onDoubt: "repeat"` whose calls may have happened. They are recorded once the step has gone on. If one ends the attempt, it stays unrecorded, and
  * the next attempt calls with a new key.
  */
+import type { Delivery } from "./delivered-results.ts";
 import type { EffectLog } from "./effect-log.ts";
 import { errorToRecord } from "./thrown-error.ts";
-import type { Told } from "./told-results.ts";
 
 interface Failure {
   readonly n: number;
   readonly error: unknown;
   readonly serviceMs: number;
-  readonly told: Told;
+  readonly delivery: Delivery;
 }
 
 export class HeldFailures {
@@ -33,6 +33,7 @@ export class HeldFailures {
   record(ended: readonly number[] = []): void {
     const meant = this.held.filter(({ n }) => !ended.includes(n));
     this.held = this.held.filter(({ n }) => ended.includes(n));
-    for (const { n, error, serviceMs, told } of meant) this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, told);
+    for (const { n, error, serviceMs, delivery } of meant)
+      this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, { ...delivery, doubt: true });
   }
 }

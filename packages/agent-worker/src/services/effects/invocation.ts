@@ -3,38 +3,42 @@ import { type EffectCall, kindOf, type StepJournal, within } from "./effect-call
 import { isUncertain, neverArrived } from "./uncertain-outcome.ts";
 
 /** How a call ended. */
-export type Ended = ({ readonly value: unknown } | { readonly error: unknown }) & { readonly serviceMs: number };
+export type Ended = Returned | Threw;
+
+export interface Returned {
+  readonly value: unknown;
+  readonly serviceMs: number;
+}
+
+export interface Threw {
+  readonly error: unknown;
+  readonly serviceMs: number;
+  /** One of its tries may have happened. */
+  readonly isInDoubt: boolean;
+}
 
 interface Around {
   readonly journal: StepJournal;
   nowMs(): number;
   /** The step was ended from outside, so the call stays in doubt. */
-  isCut(): boolean;
+  isAborted(): boolean;
 }
 
 /** @throws what `invoke` threw, if the step was ended from outside meanwhile */
-export async function invocation(call: EffectCall, invoke: () => unknown, { journal, nowMs, isCut }: Around): Promise<Ended> {
+export async function invocation(call: EffectCall, invoke: () => unknown, { journal, nowMs, isAborted }: Around): Promise<Ended> {
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
-  try {
-    const value = await within.run(journal, () => called(call, invoke, isCut));
-    return { value, serviceMs: serviceMs() };
-  } catch (error) {
-    if (isCut()) throw error;
-    return { error, serviceMs: serviceMs() };
-  }
-}
-
-/** With `sameKey`, a call that ended without an answer is made once more at once. */
-async function called(call: EffectCall, invoke: () => unknown, isCut: () => boolean): Promise<unknown> {
-  try {
-    return await invoke();
-  } catch (error) {
-    if (isCut() || call.onDoubt !== "sameKey" || kindOf(call).work === "model" || !isUncertain(call, error)) throw error;
+  const once = async (): Promise<Ended> => {
     try {
-      return await invoke();
-    } catch (second) {
-      throw neverArrived(second) ? error : second;
+      return { value: await within.run(journal, invoke), serviceMs: serviceMs() };
+    } catch (error) {
+      if (isAborted()) throw error;
+      return { error, serviceMs: serviceMs(), isInDoubt: isUncertain(call, error) };
     }
-  }
+  };
+  const first = await once();
+  // With `sameKey`, a call that ended without an answer is made once more at once.
+  if (!("error" in first) || !first.isInDoubt || call.onDoubt !== "sameKey" || kindOf(call).work === "model") return first;
+  const second = await once();
+  return "error" in second ? { ...second, error: neverArrived(second.error) ? first.error : second.error, isInDoubt: true } : second;
 }

@@ -1,5 +1,5 @@
 /**
- * Remembers the random values that this thread has drawn lately. A call whose input holds such a value can then be matched with its record in a later start,
+ * Remembers the random values that this thread has drawn lately. A call whose input holds such a value can then be matched with its record in a replay,
  * which drew another one. Ids that came from elsewhere, such as a row's key, look the same but must be compared: two rows are two calls.
  *
  * Wraps Node's own random functions. Their results are unchanged.

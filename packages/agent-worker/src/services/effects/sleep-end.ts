@@ -1,6 +1,6 @@
 /**
  * The end of a sleep while other calls of the step run. The cluster ends sleeps, and a waiting step learns of it in its next start. But a sleep that limits a call must
- * end before the call does. So the worker ends it too, and the log takes the order in which the code was told.
+ * end before the call does. So the worker ends it too, and the log takes the order in which the code got.
  */
 import { type EffectCall, kindOf, never } from "./effect-call.ts";
 

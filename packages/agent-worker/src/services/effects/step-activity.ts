@@ -6,22 +6,22 @@
 /** In the order of release: what needs no person comes first. */
 export type Rank = "decide" | "doubt" | "ask" | "await";
 const RANKS: readonly Rank[] = ["decide", "doubt", "ask", "await"];
-/** Turns of the event loop without a call. By then, pending promises and pipes have done their work. */
-const TURNS = 4;
+/** Iterations of the event loop without a call. By then, pending promises and pipes have done their work. */
+const ITERATIONS = 4;
 /** A branch may pause briefly between two calls. The step waits for a person only after this time. */
 const ASK_AFTER_MS = 50;
 
 export class StepActivity {
-  /** Whether the step's code is about to be told a result. */
-  private readonly isTelling: () => boolean;
+  /** Whether the step's code is about to get a result. */
+  private readonly isDelivering: () => boolean;
   private underWay = 0;
   private moves = 0;
   private isWatched = false;
   private readonly waiting: { readonly rank: Rank; readonly go: () => void }[] = [];
   private readonly idle: (() => void)[] = [];
 
-  constructor(isTelling: () => boolean = () => false) {
-    this.isTelling = isTelling;
+  constructor(isDelivering: () => boolean = () => false) {
+    this.isDelivering = isDelivering;
   }
 
   /** A call begins. It ends with `leave`. */
@@ -42,7 +42,7 @@ export class StepActivity {
   }
 
   /** Resolves when no call is running. */
-  async calm(): Promise<void> {
+  async untilNoCalls(): Promise<void> {
     while (this.underWay > 0) await new Promise<void>((go) => this.idle.push(go));
   }
 
@@ -58,13 +58,13 @@ export class StepActivity {
   private async watch(): Promise<void> {
     this.isWatched = true;
     while (this.waiting.length > 0) {
-      await this.calm();
+      await this.untilNoCalls();
       const { moves } = this;
-      for (let i = 0; i < TURNS; i++) await new Promise((resolve) => setImmediate(resolve));
+      for (let i = 0; i < ITERATIONS; i++) await new Promise((resolve) => setImmediate(resolve));
       const next = this.first();
       if ((next?.rank === "doubt" || next?.rank === "ask") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
-      if (this.moves !== moves || next === undefined || (next.rank !== "decide" && this.isTelling())) continue;
+      if (this.moves !== moves || next === undefined || (next.rank !== "decide" && this.isDelivering())) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
       this.moves++;
       next.go();

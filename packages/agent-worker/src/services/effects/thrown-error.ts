@@ -1,5 +1,5 @@
 /**
- * Converts what a call threw to a record in the log, and back. The agent's code may decide by an error's `name`, `code` or `status`. A later start must get an
+ * Converts what a call threw to a record in the log, and back. The agent's code may decide by an error's `name`, `code` or `status`. A replay must get an
  * error with the same values, or it would take another path.
  */
 import { errorFromBody, isErrorCode, isJson, type Json, type TaskError } from "@triad/protocol";
@@ -8,7 +8,7 @@ import { failureOf } from "../results/step-failure.ts";
 /** For the error's own fields as JSON. Further fields are left out. */
 const FIELDS_LENGTH_MAX = 2048;
 const PLAIN_CODE = "TRIAD_STEP_FAILED";
-/** So that `instanceof` also works in a later start. */
+/** So that `instanceof` also works in a replay. */
 const OWN_KINDS = { TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError } as const;
 
 interface KeptError {

@@ -1,5 +1,5 @@
 /**
- * Wraps a model of the AI SDK so that each call is an effect. The SDK's loops, typed outputs and agents can use it, and a later start of the step gets the
+ * Wraps a model of the AI SDK so that each call is an effect. The SDK's loops, typed outputs and agents can use it, and a replay of the step gets the
  * recorded answers. Imports only types of the SDK, so that the SDK is not loaded before a model is used.
  *
  * - Text of a stream is passed on as it arrives. Tool calls and the end are held back until the answer is recorded. Otherwise a tool could ask a person first:

@@ -23,3 +23,8 @@ export interface TurnSurroundings {
   /** Version of the team's code. */
   readonly version?: string;
 }
+
+export interface TurnInTeam extends TurnSurroundings {
+  /** The agents by name. */
+  readonly team: ReadonlyMap<string, AgentDefinition>;
+}

@@ -30,6 +30,11 @@ export function newStep(n: number, requires: Requirements | null, named: string 
   return { n, requires, named, members: Array.from({ length: members }, (_, i) => newMember(i, named)) };
 }
 
+/** The number of members in a step of this task. */
+export function membersOf(task: TaskRecord): number {
+  return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
+}
+
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   const step = task.step;
   if (step === null) return task;
@@ -66,6 +71,7 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Pic
     state: "assigned",
     agent: pick.agent,
     start: member.start + 1,
+    sees: member.sees ?? app.tx.conversation(task.conversation)?.events ?? 0,
     retryAt: 0,
     fence,
     worker: pick.worker,

@@ -2,12 +2,15 @@
  * Handles a message that answers an agent's question in the conversation. It opens no new task. Its sender gets the id of the task that asked, and
  * can follow that one. A repeated message gets the same task, by its key or by the id that the new task would have had.
  */
-import type { CommandResult, OpenTask } from "@triad/protocol";
+import { type CommandResult, limits, type OpenTask } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
 import { effectResolved } from "./effects.ts";
 import { keys } from "./keys.ts";
 import { scheduleKeyRemoval } from "./retention.ts";
 import { openTask, seenBefore } from "./task-lifecycle.ts";
+
+/** As many as a dispatch can hold with their questions. */
+const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
 
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
@@ -31,6 +34,8 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
     const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
     const withQuestion = app.append(conversation, { ...about, by, text: asked?.question ?? "" });
     app.putConversation(app.append(withQuestion, { ...about, by: "user", text: input }));
+    const asker = app.tx.task(follow);
+    if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });
   }
   return { ...ok, task: follow, conversation: command.conversation, status: app.tx.task(follow)?.status ?? "running" };
 }

@@ -1,10 +1,16 @@
-/** Merges facts into a conversation, by name and within limits. The value null removes a fact. Each fact is one record, with its origin. */
+/**
+ * Merges facts into a conversation, by name and within limits. The value null removes a fact. Each fact is one record, with its origin. Each change keeps
+ * the values that it replaced, for steps that are replayed or undone.
+ */
 
-import { canonicalLength, type Fact, type FactsDelta, type Json, limits, utf8Length } from "@triad/protocol";
+import { canonicalLength, type Fact, type FactsDelta, type Json, limits, type TaskError, utf8Length } from "@triad/protocol";
 import type { Application } from "./application.ts";
-import { keys } from "./keys.ts";
+import type { FactChange } from "./fact-records.ts";
+import { compareKeys, keys } from "./keys.ts";
 import type { ConversationRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
+
+export const FACTS_TOO_LARGE: TaskError = { code: "TRIAD_FACTS_TOO_LARGE", message: "the conversation's facts would exceed their bound" };
 
 /** The size of a fact: its name in UTF-8, as every dispatch contains it, and its value in canonical form. */
 export function factBytes(name: string, value: Json): number {
@@ -34,10 +40,12 @@ export function mergeFacts(
   let bytes = conversation.factBytes;
   let names = conversation.factNames;
   const changes: [string, Fact | undefined][] = [];
+  const replaced: [string, Fact | null][] = [];
   for (const name of Object.keys(delta).sort()) {
     const value = delta[name] as Json;
     const key = keys.fact(conversation.id, name);
     const before = app.tx.get(key) as Fact | undefined;
+    replaced.push([name, before ?? null]);
     if (before !== undefined) {
       bytes -= factBytes(name, before.value);
       names--;
@@ -55,7 +63,34 @@ export function mergeFacts(
     if (fact === undefined) app.tx.remove(key);
     else app.tx.put(key, fact);
   }
-  return { ...conversation, factBytes: bytes, factNames: names };
+  if (replaced.length === 0) return conversation;
+  const factChanges = (conversation.factChanges ?? 0) + 1;
+  const { task, step } = provenance;
+  app.tx.put(keys.factChange(conversation.id, factChanges), { after: conversation.events, task, step, before: replaced });
+  return { ...conversation, factBytes: bytes, factNames: names, factChanges };
+}
+
+/** The changes since event `seq`, newest first. */
+export function* changesSince(tx: StateReader, { id, factChanges = 0 }: ConversationRecord, seq: number): Generator<FactChange> {
+  for (let k = factChanges; k > 0; k--) {
+    const change = tx.get(keys.factChange(id, k)) as FactChange | undefined;
+    if (change === undefined || change.after < seq) return;
+    yield change;
+  }
+}
+
+/** The conversation's facts by name, as they were when event `seq` was its last one. */
+export function factsAt(tx: StateReader, conversation: ConversationRecord, seq: number): Readonly<Record<string, Fact>> {
+  const newest = factsOf(tx, conversation.id);
+  if (seq >= conversation.events) return newest;
+  const facts = new Map(Object.entries(newest));
+  for (const { before } of changesSince(tx, conversation, seq)) {
+    for (const [name, fact] of before) {
+      if (fact === null) facts.delete(name);
+      else facts.set(name, fact);
+    }
+  }
+  return Object.fromEntries([...facts].sort(([a], [b]) => compareKeys(a, b)));
 }
 
 /** The conversation's facts by name. */

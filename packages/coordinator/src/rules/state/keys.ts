@@ -121,6 +121,8 @@ export const keys = {
   conversation: kept((id) => `conv/${id}`) as ById,
   fact: kept((conversation, name: string) => `fact/${conversation}/${name}`) as ByName,
   facts: (conversation: string): string => `fact/${conversation}/`,
+  /** The k-th change of a conversation's facts. */
+  factChange: (conversation: string, k: number): string => `was/${conversation}/${padded(k)}`,
   context: kept((conversation, agent: string) => `ctx/${conversation}/${agent}`) as ByName,
   contexts: (conversation: string): string => `ctx/${conversation}/`,
   event: kept((conversation, seq: number) => `event/${conversation}/${padded(seq)}`) as ByNumber,

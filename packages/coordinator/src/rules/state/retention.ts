@@ -135,5 +135,6 @@ function removeTask(app: Application, id: string): void {
   }
   tx.remove(keys.conversation(conversation.id));
   removeEvents(app, conversation);
+  for (let k = 1; k <= (conversation.factChanges ?? 0); k++) tx.remove(keys.factChange(conversation.id, k));
   for (const prefix of [keys.facts, keys.contexts]) removeAll(app, prefix(conversation.id));
 }

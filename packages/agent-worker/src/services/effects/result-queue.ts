@@ -1,6 +1,6 @@
 /**
- * Tells a step's code its results one at a time. After each, the code runs until it waits: one turn of the event loop. The order is that of ResultOrder, so a later
- * start takes the same way.
+ * Delivers results to a step's code one at a time. After each, the code runs until it waits: one iteration of the event loop. The order is that of ResultOrder, so a
+ * replay takes the same way.
  */
 import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/index.ts";
 
@@ -8,12 +8,12 @@ import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/ind
 const MOMENT_MS = 100;
 
 interface Waiting extends DueResult {
-  /** A stored result is loaded before its turn. */
+  /** A stored result is loaded before it is delivered. */
   isReady: boolean;
   readonly go: () => void;
 }
 
-export class ResultTurns {
+export class ResultQueue {
   private readonly order: ResultOrder;
   private readonly waiting: Waiting[] = [];
   private readonly moved: () => void;
@@ -22,14 +22,14 @@ export class ResultTurns {
   /** Ends a pause of the loop. */
   private wake: () => void = () => undefined;
 
-  /** @param moved called whenever the code is told something */
+  /** @param moved called whenever the code gets a result */
   constructor(records: readonly RecordedEffect[], moved: () => void) {
     this.order = new ResultOrder(records);
     this.moved = moved;
   }
 
-  /** Whether the code is about to be told something. */
-  get isTelling(): boolean {
+  /** Whether the code is about to get a result. */
+  get isDelivering(): boolean {
     return this.waiting.length > 0;
   }
 
@@ -39,8 +39,8 @@ export class ResultTurns {
     this.wake();
   }
 
-  /** Resolves when it is the turn of this result, or at once if the code has ended. @param ready settles when a recorded result is loaded */
-  async turn(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
+  /** Resolves when this result is next, or at once if the code has ended. @param ready settles when a recorded result is loaded */
+  async wait(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     const one: Waiting = { n, isNew, isReady: ready === undefined, go: resolve };
@@ -55,7 +55,7 @@ export class ResultTurns {
     await promise;
   }
 
-  /** The code has ended and is told nothing more. Resolves when those who waited for their turn have gone on. */
+  /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */
   async end(): Promise<void> {
     this.isOver = true;
     for (const { go } of this.waiting.splice(0)) go();

@@ -1,0 +1,40 @@
+/** Numbers the new results of a start, and knows which result the step's code got last, and when (result-order.ts of the protocol). */
+import { type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
+import { type EffectCall, kindOf } from "./effect-call.ts";
+import { timeRuleOf } from "./step-rules.ts";
+
+export type Delivery = Pick<EffectDone, "seq" | "at">;
+
+export class DeliveredResults {
+  /** `seq` of the last result that the code got. */
+  lastSeq = 0;
+  /** The time of that result. */
+  latestAt: number | undefined;
+  /** The time of the last sleep, answer or called agent that the code has waited for. */
+  waitedAt: number | undefined;
+  private seq: number;
+  private readonly timeRule: ReturnType<typeof timeRuleOf>;
+
+  constructor(dispatch: Dispatch) {
+    this.seq = seqOfOwn(dispatch.start);
+    this.timeRule = timeRuleOf(dispatch);
+  }
+
+  /** The time of `turn.now()`, if a result has moved it. */
+  get movedTo(): number | undefined {
+    return { waits: this.waitedAt, all: this.latestAt, none: undefined }[this.timeRule];
+  }
+
+  /** The code gets a result. */
+  deliver({ seq = 0, at = 0 }: Delivery, call: EffectCall): void {
+    this.lastSeq = Math.max(this.lastSeq, seq);
+    if (at === 0) return;
+    this.latestAt = Math.max(this.latestAt ?? 0, at);
+    if (kindOf(call).endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
+  }
+
+  /** The place and the time of a new result. */
+  next(): Required<Delivery> {
+    return { seq: ++this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Where one start of a step stands.
+ *
+ *     running ⇄ asking
+ *        ↓         ↓
+ *     suspended, returned, threw
+ *
+ * An abort can come in any phase, and changes none: the code of an aborted step runs on, and gets errors from its calls.
+ */
+
+type Ended = "suspended" | "returned" | "threw";
+
+type State =
+  | { readonly is: "running" }
+  /** The cluster decides whether a person must be asked. The step's code waits for `gate`. */
+  | { readonly is: "asking"; readonly gate: Promise<void> }
+  /** None of the step's code gets a result any more. If it was suspended while it was asking, its gate never opens. */
+  | { readonly is: Ended; readonly gate?: Promise<void> };
+
+export class Phase {
+  private state: State = { is: "running" };
+  private aborted: { readonly reason: unknown } | undefined;
+  private readonly abortion: PromiseWithResolvers<never> = Promise.withResolvers<never>();
+
+  constructor() {
+    // Without this, the rejection is unhandled if no call waits for it.
+    this.abortion.promise.catch(() => undefined);
+  }
+
+  get is(): State["is"] {
+    return this.state.is;
+  }
+
+  get isOver(): boolean {
+    return this.state.is !== "running" && this.state.is !== "asking";
+  }
+
+  get gate(): Promise<void> | undefined {
+    return this.state.is === "running" ? undefined : this.state.gate;
+  }
+
+  get isAborted(): boolean {
+    return this.aborted !== undefined;
+  }
+
+  end(how: Ended): void {
+    const { gate } = this;
+    this.state = gate === undefined ? { is: how } : { is: how, gate };
+  }
+
+  /** Holds the step's code back while `ask` runs, and for ever if the step is suspended meanwhile. */
+  async asking<T>(ask: () => Promise<T>): Promise<T> {
+    const gate = Promise.withResolvers<void>();
+    this.state = { is: "asking", gate: gate.promise };
+    try {
+      return await ask();
+    } finally {
+      if (this.is === "asking") {
+        this.state = { is: "running" };
+        gate.resolve();
+      }
+    }
+  }
+
+  abort(reason: unknown): void {
+    this.aborted ??= { reason };
+    this.abortion.reject(reason);
+  }
+
+  throwIfAborted(): void {
+    if (this.aborted !== undefined) throw this.aborted.reason;
+  }
+
+  unlessAborted<T>(promise: Promise<T>): Promise<T> {
+    return Promise.race([promise, this.abortion.promise]);
+  }
+}

@@ -1,0 +1,12 @@
+import type { Fact } from "@triad/protocol";
+
+/** One change of a conversation's facts, with the values that it replaced. From level 3 on. */
+export interface FactChange {
+  /** The number of events before it. */
+  readonly after: number;
+  readonly task: string;
+  /** 0 for the request, and for an undo. */
+  readonly step: number;
+  /** null: there was no such fact. */
+  readonly before: readonly (readonly [name: string, fact: Fact | null])[];
+}

@@ -1,0 +1,40 @@
+/** Finds the work of a task that can be undone. */
+import { SEQS_APART } from "@triad/protocol";
+import { membersOf, newMember } from "./assignment.ts";
+import type { EffectRecord, Member, OpenStep, TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** The newest step with work that can be undone. Of an ensemble, one member undoes its work at a time, and the others count as finished. */
+export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = task.steps + 1): OpenStep | undefined {
+  const members = membersOf(task);
+  for (let n = newest; n > 0; n--) {
+    for (let k = members - 1; k >= 0; k--) {
+      if (tx.journal(task.id, n, k) === undefined || !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))) continue;
+      const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
+      const others = Array.from({ length: k }, (_, i): Member => ({ ...newMember(i, null), state: "finished" }));
+      return { n, requires: null, named: agent, members: [...others, { ...newMember(k, agent), attempt, start }] };
+    }
+  }
+  return undefined;
+}
+
+type Known = Pick<Member, "agent" | "attempt" | "start">;
+
+export function memberOf(tx: StateReader, { id, step }: TaskRecord, n: number, k: number): Known | undefined {
+  if (step?.n === n) return step.members[k];
+  const record = tx.step(id, n);
+  const member = record?.members?.find((one) => one.member === k);
+  return member === undefined ? record : { agent: member.agent, ...lifeOf(tx.effects(id, n, k)) };
+}
+
+/** The attempt and the latest start that recorded these effects. */
+export function lifeOf(effects: readonly EffectRecord[]): Pick<Member, "attempt" | "start"> {
+  const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
+  return { attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)), start: Math.max(1, ...starts) };
+}
+
+export function canUndo(tx: StateReader, { undo, undone, state, call, doubt, undoes }: EffectRecord): boolean {
+  if (undone === true || undoes !== undefined || (state === "failed" && doubt !== true)) return false;
+  const called = call === undefined ? undefined : tx.task(call);
+  return undo === true || (called !== undefined && (called.undoing !== undefined || stepToUndo(tx, called) !== undefined));
+}
