@@ -31,33 +31,33 @@ export function mintId(kind: IdKind, randomBytes: (count: number) => Uint8Array)
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:~-]*$/;
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9_-]*$/;
+/** A name with `@`, such as an e-mail address. From feature level 3. */
+const ADDRESS = /^[A-Za-z0-9][A-Za-z0-9._:~+-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~-]*)+$/;
 
 /**
  * Valid as an id of a task or a conversation: printable, without separators of paths or subjects. Clients may choose the ids of conversations. An id in a
- * space ends with `@` and the name of the space.
+ * space ends with `@` and the name of the space. The name before it may have `@` too: `ada@example.com@acme`.
  */
 export function isId(text: string): boolean {
-  const end = text.indexOf("@");
-  if (end >= 0) return isSpace(text.slice(end + 1)) && isName(text.slice(0, end));
-  return isName(text);
+  const name = nameIn(text);
+  return name.length <= ID_LENGTH_MAX && (NAME.test(name) || ADDRESS.test(name));
 }
-
-const isName = (text: string): boolean => text.length > 0 && text.length <= ID_LENGTH_MAX && NAME.test(text);
 
 export function isSpace(text: string): boolean {
   return text.length <= SPACE_LENGTH_MAX && isToken(text);
 }
 
-/** The space in which something with this id is, or an empty text. */
+/** The space in which something with this id is, or an empty text. The name of a space has no dot, so `ada@example.com` is in none. */
 export function spaceOf(id: string): string {
-  const end = id.indexOf("@");
-  return end < 0 ? "" : id.slice(end + 1);
+  if (!id.includes("@")) return "";
+  const last = id.slice(id.lastIndexOf("@") + 1);
+  return isSpace(last) ? last : "";
 }
 
 /** The id without its space. */
 export function nameIn(id: string): string {
-  const end = id.indexOf("@");
-  return end < 0 ? id : id.slice(0, end);
+  const { length } = spaceOf(id);
+  return length === 0 ? id : id.slice(0, -length - 1);
 }
 
 /** The id of something that has this name in the space. An empty text stands for what is in no space. */

@@ -5,7 +5,7 @@
  * about the whole cluster, and callers of a space may not use it.
  * A2: The ids in the path of a caller of a space are always in that space. So another space's ids are not found, whichever route they are sent to.
  */
-import { idIn, nameIn, type Right, TriadError } from "@triad/protocol";
+import { idIn, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from "fastify";
 import { allows, type Caller, type Guard, THE_OWNER } from "../access/guard.ts";
 
@@ -67,9 +67,9 @@ export function addCallers(server: FastifyInstance): void {
   });
 }
 
-/** The full id of what a caller names. */
+/** The full id of what a caller names. Only the caller's own space is read as a space: for a key of acme, `1001@north` is `1001@north@acme`. */
 export function idOf({ space }: Caller, name: string): string {
-  return space === "" ? name : idIn(space, nameIn(name));
+  return spaceOf(name) === space ? name : idIn(space, name);
 }
 
 /** The conversation that a request names is in the caller's space. */

@@ -9,8 +9,18 @@ import { aggregateNames, limits } from "@triad/protocol";
 /** JSON Schema keywords of one field. `z.meta` puts them into the document. */
 export type Rule = Readonly<Record<string, unknown>>;
 
+/** A plain name or one with `@`, and then its space, if it has one. */
+function idRule(plain: string): Rule {
+  const space = `@[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SPACE_LENGTH_MAX - 1}}`;
+  const address = "[A-Za-z0-9][A-Za-z0-9._:~+\\-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~\\-]*)+";
+  const name = `(?:${plain}|${address})`;
+  const short = `.{1,${limits.ID_LENGTH_MAX}}`;
+  return { pattern: `^(?:(?=${short}${space}$)${name}${space}|(?!.*${space}$)(?=${short}$)${name})$` };
+}
+
 /** isId */
-export const ID_RULE: Rule = { pattern: "^[A-Za-z0-9][A-Za-z0-9._:~\\-]{0,127}(?:@[A-Za-z0-9][A-Za-z0-9_\\-]{0,39})?$" };
+export const ID_RULE: Rule = idRule(`[A-Za-z0-9][A-Za-z0-9._:~\\-]{0,${limits.ID_LENGTH_MAX - 1}}`);
+export const SCHEDULE_ID_RULE: Rule = idRule(`[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SCHEDULE_ID_LENGTH_MAX - 1}}`);
 /** isToken with its own maximum length. */
 export const tokenRule = (lengthMax: number): Rule => ({ pattern: `^[A-Za-z0-9][A-Za-z0-9_\\-]{0,${lengthMax - 1}}$` });
 /** isFactName */

@@ -6,7 +6,7 @@ import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import type { ReadApi } from "../../reads/reads.ts";
 import type { CommandApi } from "../../requests/commands.ts";
-import { inSpaceOf } from "../access-check.ts";
+import { idOf, inSpaceOf } from "../access-check.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import { refuseKeyWithoutId } from "../key-header.ts";
 import { idParamsSchema, scheduleFields } from "../shapes/requests.ts";
@@ -43,7 +43,16 @@ export function registerScheduleRoutes(server: FastifyInstance, commands: Comman
       const { task, ...times } = request.body;
       return reply
         .code(201)
-        .send(await commands.addSchedule({ ...times, task: toSubmitRequest(inSpaceOf(request.caller, task)) }, request.caller));
+        .send(
+          await commands.addSchedule(
+            {
+              ...times,
+              ...(times.id === undefined ? {} : { id: idOf(request.caller, times.id) }),
+              task: toSubmitRequest(inSpaceOf(request.caller, task)),
+            },
+            request.caller,
+          ),
+        );
     },
   });
 
