@@ -1,10 +1,11 @@
 /** Paging through tasks: every task appears once and in order, whatever the page size. Also tests the filters and the limit of work per page. */
-import { TriadError } from "@triad/protocol";
+import { idIn, type TaskListView, TriadError } from "@triad/protocol";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { TaskListQuery } from "../../src/api/reads/api.ts";
 import { TaskList } from "../../src/api/reads/task-list.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
+import { keys } from "../../src/rules/state/keys.ts";
 import { finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState, turnsOf } from "./observed-state.ts";
 
@@ -154,4 +155,45 @@ describe("the task list", () => {
       await expect(list.page({ limit: 1, after })).rejects.toThrow(TriadError);
     }
   });
+});
+
+it("the pages of a space are the same whatever other spaces do, also around the start of its own list of ends", async () => {
+  const one = fc.record({ space: fc.constantFrom("acme", "acme-2", ""), ends: fc.boolean(), pause: fc.nat(1) });
+  type Opened = typeof one extends fc.Arbitrary<infer T> ? T : never;
+  const pagesOf = async (
+    tasks: readonly Opened[],
+    withOthers: boolean,
+    listedFrom: number | undefined,
+  ): Promise<readonly TaskListView[]> => {
+    const state = new ObservedState();
+    state.one(registerTeam(), 1);
+    let at = 10;
+    for (const [i, { space, ends, pause }] of tasks.entries()) {
+      at += pause;
+      if (space !== "acme" && !withOthers) continue;
+      const task = idIn(space, `t-${i}`);
+      state.one(openTask(task, { conversation: `c-${task}` }), at);
+      if (ends) state.one({ type: "EndTask", task, status: "cancelled", assign: [] }, at);
+    }
+    const get = state.get.bind(state);
+    vi.spyOn(state, "get").mockImplementation((key) =>
+      key === keys.spaceEndsFrom && listedFrom !== undefined ? { at: listedFrom, id: "" } : get(key),
+    );
+    const list = new TaskList(state, LiveIndex.of(state), 2);
+    const pages = [await list.page({ space: "acme", limit: 3 })];
+    for (let after = pages[0]?.next; after !== undefined; after = pages.at(-1)?.next)
+      pages.push(await list.page({ space: "acme", limit: 3, after }));
+    return pages;
+  };
+  const property = fc.asyncProperty(
+    fc.array(one, { maxLength: 30, size: "max" }),
+    fc.integer({ min: 5, max: 25 }),
+    async (tasks, listedFrom) => {
+      const alone = await pagesOf(tasks, false, undefined);
+      expect(alone.flatMap((page) => page.tasks)).toHaveLength(tasks.filter(({ space }) => space === "acme").length);
+      expect(await pagesOf(tasks, true, undefined)).toEqual(alone);
+      expect(await pagesOf(tasks, true, listedFrom)).toEqual(alone);
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });

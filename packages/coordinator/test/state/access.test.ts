@@ -147,3 +147,25 @@ describe("deeds", () => {
     ]);
   });
 });
+
+it("a space counts only its own deeds, and they are removed with those of the cluster", () => {
+  const state = ready();
+  const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
+  for (const key of ["a@acme", "a@beta", "b@beta", "b@acme"]) add(key, AT);
+  expect(deeds(state, "acme").map(({ n, on }) => [n, on])).toEqual([
+    [1, "a@acme"],
+    [2, "b@acme"],
+  ]);
+  for (const key of ["c@acme", "x", "y", "z"]) add(key, AT + limits.DEEDS_KEPT_MS);
+  expect([deeds(state, "acme").map(({ n }) => n), deeds(state, "beta")]).toEqual([[3], []]);
+});
+
+it("a task leaves the list of its space when its conversation is removed", () => {
+  const state = ready();
+  state.one(inSpace(state, "t"), AT);
+  state.one({ type: "EndTask", task: "t@acme", status: "cancelled", assign: [] }, AT + 1);
+  expect([...state.list(keys.spaceEnds("acme")).values()]).toEqual([{ at: AT + 1, id: "t@acme" }]);
+  state.one({ type: "ForgetConversation", conversation: "c-t@acme" }, AT + 2);
+  state.one({ type: "Tick" }, AT + 3);
+  expect(state.list(keys.spaceEnds("acme")).size).toBe(0);
+});

@@ -26,8 +26,10 @@ export interface SpaceRecord {
 }
 
 export interface DeedRecord {
-  /** From 1, without gaps. */
+  /** Its number in its list. A space counts its own deeds, so that it learns nothing about those of others. */
   readonly n: number;
+  /** In the cluster's list: its number in the list of its space. If absent, that is `n` too. */
+  readonly inSpace?: number;
   readonly at: number;
   /** As checked by the coordinator that received the request. */
   readonly who: string;

@@ -13,21 +13,29 @@ export function noteDeed(app: Application, command: Command, { outcome }: Comman
   if (who === undefined || outcome !== "ok" || app.rehearsal) return;
   const { last = 0, first = 1 } = (app.tx.get(keys.deeds) ?? {}) as Partial<DeedsRecord>;
   const deed: DeedRecord = { n: last + 1, at: app.at, who, did: command.type, on: targetOf(command) };
-  for (const key of keysOf(deed)) app.tx.put(key, deed);
+  const space = spaceOf(deed.on);
+  app.tx.put(keys.deed("", deed.n), space === "" ? deed : { ...deed, inSpace: noteInSpace(app, space, deed) });
   // Removing two for each new one lets the list shrink after a busy time.
   app.tx.put(keys.deeds, { last: deed.n, first: removeIfOld(app, removeIfOld(app, first)) });
 }
 
-/** A deed is in the cluster's list, and in that of its space. */
-function keysOf({ n, on }: DeedRecord): readonly string[] {
-  return [...new Set(["", spaceOf(on)])].map((space) => keys.deed(space, n));
+/** A deed is also in the list of its space. Returns its number there. */
+function noteInSpace({ tx }: Application, space: string, deed: DeedRecord): number {
+  const counted = tx.get(keys.lastDeed(space)) as DeedsRecord | undefined;
+  // Deeds from before feature level 3 have the cluster's numbers, and new ones must come after them.
+  const first = counted?.first ?? (tx.first(keys.deedsOf(space), 1).size === 0 ? 1 : deed.n);
+  const n = counted === undefined ? first : counted.last + 1;
+  tx.put(keys.lastDeed(space), { first, last: n });
+  tx.put(keys.deed(space, n), { ...deed, n });
+  return n;
 }
 
 /** Only age removes a deed. With a limit on their number, anybody could push out what they or others did. Returns the number of the oldest one left. */
 function removeIfOld(app: Application, n: number): number {
   const deed = app.tx.get(keys.deed("", n)) as DeedRecord;
   if (deed.at + limits.DEEDS_KEPT_MS > app.at) return n;
-  for (const key of keysOf(deed)) app.tx.remove(key);
+  app.tx.remove(keys.deed("", n));
+  if (spaceOf(deed.on) !== "") app.tx.remove(keys.deed(spaceOf(deed.on), deed.inSpace ?? n));
   return n + 1;
 }
 

@@ -7,6 +7,7 @@ import type { CommandResult, ForgetConversation } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { EffectRecord, TaskRecord } from "./records.ts";
+import { listEnd, unlistEnd } from "./retention.ts";
 import type { StateReader } from "./state-reader.ts";
 
 export function forgetConversation(app: Application, { conversation: id }: ForgetConversation): CommandResult {
@@ -20,8 +21,8 @@ export function forgetConversation(app: Application, { conversation: id }: Forge
   // The rehearsal only needs the answer.
   if (app.rehearsal) return ok;
   for (const task of tasks) {
-    tx.remove(keys.due("task", task.endedAt ?? 0, task.id));
-    tx.put(keys.due("task", 0, task.id), { at: 0, id: task.id }); // Follows F1.
+    unlistEnd(app, task.id, task.endedAt ?? 0);
+    listEnd(app, task.id, 0); // Follows F1.
     app.putTask({ ...task, endedAt: 0 });
   }
   tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });

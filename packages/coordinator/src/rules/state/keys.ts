@@ -78,6 +78,8 @@ export const keys = {
   /** The numbers of the first and the last deed, and the deeds of a space. The space "" has all. */
   deeds: "deeds",
   deed: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
+  /** The number of the last deed in the list of a space. */
+  lastDeed: (space: string): string => `deeds/${space}`,
   deedsOf: (space: string): string => `deed/${space}/`,
   history: "history",
   historyEntry: (n: number): string => `happened/${padded(n)}`,
@@ -134,6 +136,10 @@ export const keys = {
   /** What retention removes later, oldest first: ended tasks by their end, idempotency keys by their first use. */
   due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padded(at)}/${id}`,
   dues: (kind: DueKind): string => `due/${kind}/`,
+  /** The ended tasks of a space, by their end. Complete for those that ended after the time in `spaceEndsFrom`. */
+  spaceEnd: (space: string, at: number, id: string): string => `ended/${space}/${padded(at)}/${id}`,
+  spaceEnds: (space: string): string => `ended/${space}/`,
+  spaceEndsFrom: "endsfrom",
 } as const;
 
 /**

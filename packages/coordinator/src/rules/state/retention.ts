@@ -4,7 +4,7 @@
  * waits while it is applied.
  */
 
-import type { Body, TranscriptEvent } from "@triad/protocol";
+import { type Body, spaceOf, type TranscriptEvent } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { removeJournals } from "./journal.ts";
 import { type DueKind, keys } from "./keys.ts";
@@ -16,10 +16,21 @@ import { removeSteps } from "./step-pages.ts";
 import { removeTaskEvents } from "./task-events.ts";
 import { isVersionDue } from "./version-choice.ts";
 
+/** Adds a task to the ended ones of the cluster, and to those of its space. */
+export function listEnd({ tx }: Application, id: string, at: number): void {
+  tx.put(keys.due("task", at, id), { at, id });
+  if (spaceOf(id) !== "") tx.put(keys.spaceEnd(spaceOf(id), at, id), { at, id });
+}
+
+export function unlistEnd({ tx }: Application, id: string, at: number): void {
+  tx.remove(keys.due("task", at, id));
+  if (spaceOf(id) !== "") tx.remove(keys.spaceEnd(spaceOf(id), at, id));
+}
+
 /** Schedules an ended task for removal, and its key for when that is old enough as well. */
 export function scheduleRemoval(app: Application, task: TaskRecord): void {
   const { tx } = app;
-  tx.put(keys.due("task", app.at, task.id), { at: app.at, id: task.id });
+  listEnd(app, task.id, app.at);
   const meta = tx.meta();
   tx.put(keys.meta, { ...meta, oldestTask: meta.oldestTask ?? app.at });
   if (task.key !== null) scheduleKeyRemoval(app, task.key, task.openedAt);
@@ -116,6 +127,7 @@ function removeTask(app: Application, id: string): void {
   const task = tx.task(id);
   if (task === undefined) return;
   tx.remove(keys.task(id));
+  unlistEnd(app, id, task.endedAt ?? 0);
   tx.remove(keys.input(id));
   removeStepsFrom(app, task, 1);
   removeTaskEvents(tx, id, task.events);

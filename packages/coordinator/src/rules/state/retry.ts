@@ -3,6 +3,7 @@ import { type CommandResult, limits, type Pick, type RetryTask, type TaskStatus 
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
+import { unlistEnd } from "./retention.ts";
 import { spaceRefusal } from "./spaces.ts";
 import type { StateReader } from "./state-reader.ts";
 import { countTask } from "./task-counts.ts";
@@ -60,7 +61,7 @@ export function revived(app: Application, task: TaskRecord): TaskRecord {
   if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });
-  tx.remove(keys.due("task", endedAt, task.id));
+  unlistEnd(app, task.id, endedAt);
   if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
   return { ...rest, phase: "open", status: "running", endedAt: null, error: null };
 }
