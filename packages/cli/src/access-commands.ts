@@ -41,7 +41,9 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
   const whose = (command: Command): Command =>
     client(command)
       .option("--user <name>", "everything of the tasks that were done for this user")
-      .option("--conversation <id>", "one conversation");
+      .option("--conversation <id>", "one conversation")
+      .option("--space <name>", "the space of the user or the conversation; needed if several spaces have the user")
+      .option("--no-space", "the user who is in no space");
   const personal = program.command("data").description("export or delete what the cluster has about a user or a conversation");
   whose(personal.command("export").description("print it as lines of JSON, with all texts")).action(async (options) =>
     done(await (await import("./commands/personal-data.ts")).runDataExport(options)),

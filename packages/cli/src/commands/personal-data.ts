@@ -1,6 +1,6 @@
 /** `triad data export` and `triad data delete`: everything about a user or a conversation, with the tasks that agents called. */
 import type { TaskView, TriadClient } from "@triad/client";
-import { plural, type ScheduleView, TriadError } from "@triad/protocol/words";
+import { idIn, isSpace, plural, type ScheduleView, spaceOf, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, jsonLine, note } from "../output.ts";
@@ -9,6 +9,8 @@ import { eachTask } from "./tasks-list.ts";
 export interface WhoseFlags extends ClusterFlags {
   readonly user?: string;
   readonly conversation?: string;
+  /** False: what is in no space. */
+  readonly space?: string | false;
   readonly json?: boolean;
 }
 
@@ -22,11 +24,31 @@ async function find(flags: WhoseFlags): Promise<Found> {
   const { user, conversation } = flags;
   if ((user === undefined) === (conversation === undefined))
     throw new TriadError("TRIAD_USAGE", "name either a --user or a --conversation");
+  if (typeof flags.space === "string" && !isSpace(flags.space))
+    throw new TriadError("TRIAD_USAGE", "--space must be the name of a space: letters, digits, _ and -");
+  const space = flags.space === false ? "" : flags.space;
   const client = await connectCluster(flags);
-  if (user === undefined) return { client, conversations: new Set([conversation ?? ""]), schedules: [] };
+  if (user !== undefined) return { client, ...(await ofUser(client, user, space)) };
+  const name = conversation ?? "";
+  if (space === "" && spaceOf(name) !== "") throw new TriadError("TRIAD_USAGE", `--no-space does not fit ${name}, which is in a space`);
+  return { client, conversations: new Set([space === undefined || spaceOf(name) === space ? name : idIn(space, name)]), schedules: [] };
+}
+
+/** A person is a name within a space. The same name in another space is somebody else. */
+async function ofUser(client: TriadClient, user: string, space: string | undefined): Promise<Omit<Found, "client">> {
+  const isWanted = (id: string): boolean => space === undefined || spaceOf(id) === space;
   const conversations = new Set<string>();
-  await eachTask(client, { user }, (row) => conversations.add(row.conversation).size > 0);
-  return { client, conversations, schedules: (await client.schedules()).filter((schedule) => schedule.user === user) };
+  await eachTask(client, { user, ...(space ? { space } : {}) }, ({ conversation }) => {
+    if (isWanted(conversation)) conversations.add(conversation);
+    return true;
+  });
+  const schedules = (await client.schedules()).filter((schedule) => schedule.user === user && isWanted(schedule.id));
+  const spaces = [...new Set([...conversations, ...schedules.map(({ id }) => id)].map(spaceOf))].sort();
+  if (spaces.length > 1) {
+    const choices = spaces.map((name) => (name === "" ? "--no-space" : `--space ${name}`)).join(", ");
+    throw new TriadError("TRIAD_USAGE", `several spaces have a user ${user}; add one of these: ${choices}`, { spaces });
+  }
+  return { conversations, schedules };
 }
 
 /** Prints one JSON object a line: conversations, their tasks, and what each step did. */
