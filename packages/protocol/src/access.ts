@@ -45,5 +45,8 @@ export interface AddKey extends Shape<typeof addKey> {}
 export const removeKey = z.object({ type: z.literal("RemoveKey"), key: id, who });
 export interface RemoveKey extends Shape<typeof removeKey> {}
 
+/** Changes nothing but the audit log: somebody downloads a backup. From feature level 3. */
+export const noteBackup = z.object({ type: z.literal("NoteBackup"), who });
+
 export const limitSpace = z.object({ type: z.literal("LimitSpace"), space: token, limits: spaceLimitsSchema, who });
 export interface LimitSpace extends Shape<typeof limitSpace> {}

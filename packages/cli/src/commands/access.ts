@@ -126,6 +126,8 @@ const DEEDS: Readonly<Record<string, string>> = {
   AddKey: "made a key",
   RemoveKey: "revoked a key",
   LimitSpace: "limited a space",
+  ForgetConversation: "deleted a conversation",
+  NoteBackup: "downloaded a backup",
 };
 
 const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [at, who, DEEDS[did] ?? did, on];

@@ -22,10 +22,11 @@ const ON_OTHERS: Readonly<Record<string, string>> = {
   ...{ RegisterTeam: "registered version", ShareVersion: "changed the share of version", DrainWorker: "drained worker" },
   ...{ AddSchedule: "added the schedule", RemoveSchedule: "removed the schedule", ForgetConversation: "deleted conversation" },
   ...{ AddKey: "made the key", RemoveKey: "revoked the key", LimitSpace: "set the limits of the space" },
+  NoteBackup: "downloaded a backup",
 };
 
 function Deed({ who, did, on }: DeedView) {
-  const target = <code>{/^[0-9a-f]{64}$/.test(on) ? on.slice(0, 12) : on}</code>;
+  const target = on !== "" && <code>{/^[0-9a-f]{64}$/.test(on) ? on.slice(0, 12) : on}</code>;
   return (
     <>
       <bdi>{who === "unchecked" ? "Somebody" : who}</bdi> {ON_TASKS[did] ?? ON_OTHERS[did] ?? did}{" "}

@@ -1,7 +1,7 @@
 /**
  * Checks every request before its body is read: who sends it, and whether that caller may use the route.
  *
- * A1: What a route does not say is forbidden. Without `right`, a route that only reads needs `read`, and any other `operate`. Without `inSpaces`, it is
+ * A1: What a route does not say is forbidden. A route names its `right` or is `open`; otherwise the server does not start. Without `inSpaces`, it is
  * about the whole cluster, and callers of a space may not use it.
  * A2: The ids in the path of a caller of a space are always in that space. So another space's ids are not found, whichever route they are sent to.
  */
@@ -23,34 +23,32 @@ declare module "fastify" {
   }
 }
 
-const READS: ReadonlySet<string> = new Set(["GET", "HEAD"]);
-
 interface Needs {
-  readonly open: boolean;
   readonly right: Right;
   readonly inSpaces: boolean;
 }
 
-/** What a route needs of its callers. Follows A1. */
-export function needsOf({
-  method,
-  config,
-}: {
-  readonly method: string | readonly string[];
+interface Route {
+  readonly url?: string | undefined;
   readonly config?: FastifyContextConfig | undefined;
-}): Needs {
-  const right = config?.right ?? ([method].flat().every((one) => READS.has(one)) ? "read" : "operate");
-  return { right, open: config?.open === true, inSpaces: config?.inSpaces === true };
+}
+
+/** What a route needs of its callers. Undefined if it needs no key. Follows A1. */
+export function needsOf({ url, config: { open, right, inSpaces = false } = {} }: Route): Needs | undefined {
+  if (open === true) return undefined;
+  if (right === undefined) throw new Error(`the route ${url} must name a right, or be open`);
+  return { right, inSpaces };
 }
 
 /** @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, and others if the sender can't be checked now */
 export async function checkAccess(request: FastifyRequest, guard: Guard): Promise<void> {
   const { config, url } = request.routeOptions;
-  const { right, open, inSpaces } = needsOf({ method: request.method, config });
-  if (open) return;
+  if (config.open === true) return;
   const caller = await guard.callerOf(request.headers.authorization);
   request.caller = caller;
-  if (request.is404) return;
+  const needs = request.is404 ? undefined : needsOf({ url, config });
+  if (needs === undefined) return;
+  const { right, inSpaces } = needs;
   const route = `${request.method} ${url}`;
   if (!allows(caller, right))
     throw new TriadError("TRIAD_FORBIDDEN", `${route} needs the right "${right}", which ${caller.who} lacks.`, { right });
@@ -61,6 +59,7 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
 
 export function addCallers(server: FastifyInstance): void {
   server.decorateRequest("caller");
+  server.addHook("onRoute", (route) => void needsOf(route)); // Follows A1.
   server.addHook("preHandler", async ({ caller = THE_OWNER, params }) => {
     if (caller.space === "" || typeof params !== "object" || params === null || !("id" in params)) return;
     params.id = idOf(caller, String(params.id)); // Follows A2.

@@ -81,10 +81,12 @@ export async function describeRoutes(routes: readonly RouteOptions[], options: {
     },
     transform: (route) => {
       const { schema, url } = transform(route);
-      const { open, inSpaces, right } = needsOf(route.route);
+      const needs = needsOf(route.route);
+      if (needs === undefined) return { url, schema: { ...schema, security: [] } };
+      const { inSpaces, right } = needs;
       // The document's own `security` says whether the cluster has a token at all.
-      const access = open || !options.secured ? {} : { security: [{ bearer: [right] }] };
-      return { url, schema: { ...schema, ...(open ? { security: [] } : { ...access, "x-right": right, "x-in-spaces": inSpaces }) } };
+      const access = options.secured ? { security: [{ bearer: [right] }] } : {};
+      return { url, schema: { ...schema, ...access, "x-right": right, "x-in-spaces": inSpaces } };
     },
     transformObject,
   });

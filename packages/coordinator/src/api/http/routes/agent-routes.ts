@@ -13,6 +13,7 @@ export function registerAgentRoutes(server: FastifyInstance, reads: ReadApi): vo
   const tags = ["agents"];
 
   routes.get("/v1/agents", {
+    config: { right: "read" },
     schema: {
       tags,
       operationId: "listAgents",
@@ -24,6 +25,7 @@ export function registerAgentRoutes(server: FastifyInstance, reads: ReadApi): vo
   });
 
   routes.get("/v1/agents/:id", {
+    config: { right: "read" },
     schema: {
       tags,
       operationId: "getAgent",

@@ -7,14 +7,21 @@ import { pipeline } from "node:stream/promises";
 import { TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { LiveBackup } from "../../../backup/live-backup.ts";
+import type { CommandApi } from "../../requests/commands.ts";
 import { errorAnswers, textAnswer } from "../error-schema.ts";
 import type { HeldRequests } from "../held-requests.ts";
 
 /** If a reader reads nothing for this long, the backup is aborted, because its copy of the state takes up disk space here. */
 const STALLED_MS = 120_000;
 
-export function registerBackupRoutes(server: FastifyInstance, backup: Pick<LiveBackup, "open"> | undefined, held: HeldRequests): void {
+export function registerBackupRoutes(
+  server: FastifyInstance,
+  backup: Pick<LiveBackup, "open"> | undefined,
+  commands: Pick<CommandApi, "noteBackup">,
+  held: HeldRequests,
+): void {
   server.get("/v1/backup", {
+    config: { right: "operate" },
     // A HEAD would copy the state and send nothing.
     exposeHeadRoute: false,
     schema: {
@@ -24,7 +31,7 @@ export function registerBackupRoutes(server: FastifyInstance, backup: Pick<LiveB
       description: "The archive is complete if it ends with `contents.sha256`. `triad backup` checks this, and the SHA-256 of each part.",
       response: {
         200: textAnswer("The archive.", "application/x-tar"),
-        ...errorAnswers("TRIAD_NOT_AVAILABLE", "TRIAD_BACKUP_FAILED"),
+        ...errorAnswers("TRIAD_NOT_AVAILABLE", "TRIAD_BACKUP_FAILED", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
     handler: async (request, reply) => {
@@ -32,6 +39,12 @@ export function registerBackupRoutes(server: FastifyInstance, backup: Pick<LiveB
       const { signal, release } = held.hold(reply.raw);
       try {
         const open = await backup.open(signal);
+        // No byte is sent before the download is in the audit log.
+        await commands.noteBackup(request.caller.who).catch((error: unknown) => {
+          open.close();
+          throw error;
+        });
+        request.log.info({ who: request.caller.who }, "a backup is downloaded");
         try {
           reply.hijack();
           reply.raw.setTimeout(STALLED_MS, () => reply.raw.destroy());

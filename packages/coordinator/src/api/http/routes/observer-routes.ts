@@ -79,6 +79,7 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
   });
 
   routes.get("/v1/agents/:id/history", {
+    config: { right: "read" },
     schema: {
       tags: ["agents"],
       operationId: "getAgentHistory",

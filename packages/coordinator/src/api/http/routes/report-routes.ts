@@ -41,6 +41,7 @@ export function registerReportRoutes(server: FastifyInstance, reads: ReadApi, ob
   });
 
   routes.get("/v1/history", {
+    config: { right: "read" },
     schema: {
       tags: ["cluster"],
       operationId: "getHistory",

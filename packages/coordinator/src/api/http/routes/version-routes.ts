@@ -20,6 +20,7 @@ export function registerVersionRoutes(server: FastifyInstance, commands: Command
   const tags = ["cluster"];
 
   routes.get("/v1/versions", {
+    config: { right: "read" },
     schema: {
       tags,
       operationId: "listVersions",
@@ -30,6 +31,7 @@ export function registerVersionRoutes(server: FastifyInstance, commands: Command
   });
 
   routes.post("/v1/versions/:id/share", {
+    config: { right: "operate" },
     schema: {
       tags,
       operationId: "shareVersion",
