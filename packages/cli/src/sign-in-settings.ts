@@ -1,6 +1,6 @@
 /** The settings for signing in by an OpenID Connect provider. They are set through the environment only, and are the same for all coordinators. */
 import type { CoordinatorOptions } from "@triad/coordinator/main";
-import { TriadError } from "@triad/protocol/words";
+import { shownAddress, TriadError } from "@triad/protocol/words";
 import { resolveSettings, type Setting } from "./configuration.ts";
 import { isLoopback } from "./settings.ts";
 import type { Parsed } from "./values.ts";
@@ -32,8 +32,9 @@ function parseWords(text: string): Parsed<string> {
 /** Whoever can change the provider's answers can sign in as anybody, so they must come by https, or from this machine. */
 function parseIssuer(text: string): Parsed<string> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url?.username || url?.password) return { ok: false, problem: "must not contain a user or a password, because every browser gets it" };
   const isSafe = url?.protocol === "https:" || (url?.protocol === "http:" && isLoopback(url.hostname));
-  return isSafe ? { ok: true, value: text } : { ok: false, problem: `must be an https:// address, not "${text}"` };
+  return isSafe ? { ok: true, value: text } : { ok: false, problem: `must be an https:// address, not "${shownAddress(text)}"` };
 }
 
 /** Undefined if people can't sign in. @param token the owner's. Without one, whoever reaches the API may do everything, so that signing in would protect nothing */

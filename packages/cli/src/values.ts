@@ -2,6 +2,7 @@
  * Parses words of the command line strictly: `30s` is a duration, `3x` is an error. Pure. Each parser returns either the value or a problem, so that a caller
  * can report all problems at once.
  */
+import { shownAddress, withoutLogins } from "@triad/protocol/words";
 
 export type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problem: string };
 
@@ -80,9 +81,12 @@ export function parseToken(word: string): Parsed<string> {
   return /^[\x21-\x7e]{1,1024}$/.test(word) ? good(word) : bad("must be 1 to 1024 visible ASCII characters without spaces"); // not repeated: it is a secret
 }
 
+/** Drops a user and a password. Coordinators take only keys, and their addresses stand in messages. */
 export function parseHttpUrl(word: string): Parsed<string> {
   const protocol = URL.canParse(word) ? new URL(word).protocol : "";
-  return protocol === "http:" || protocol === "https:" ? good(word) : bad(`must be an http:// address, not "${word}"`);
+  return protocol === "http:" || protocol === "https:"
+    ? good(withoutLogins(word))
+    : bad(`must be an http:// address, not "${shownAddress(word)}"`);
 }
 
 export function parseNatsUrl(word: string): Parsed<string> {

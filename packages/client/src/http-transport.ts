@@ -1,5 +1,5 @@
 /** Reaches coordinators over HTTP at addresses that the caller gave. */
-import { TriadError } from "@triad/protocol/words";
+import { shownAddress, TriadError } from "@triad/protocol/words";
 import type { Fetch, Transport } from "./transport.ts";
 
 export function httpTransport(urls: readonly string[], fetch: Fetch | undefined): Transport {
@@ -27,7 +27,7 @@ export function baseUrls(urls: readonly string[]): string[] {
     if (url?.protocol === "nats:" || url?.protocol === "tls:")
       throw new TriadError("TRIAD_BAD_REQUEST", `${url.protocol}//${url.host} is the address of a nats-server. Pass it in \`servers\`.`);
     if (url === undefined || (url.protocol !== "http:" && url.protocol !== "https:"))
-      throw new TriadError("TRIAD_BAD_REQUEST", `"${text}" is not an http:// or https:// address.`);
+      throw new TriadError("TRIAD_BAD_REQUEST", `"${shownAddress(String(text))}" is not an http:// or https:// address.`);
     return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
   });
 }

@@ -84,6 +84,7 @@ export class A2aLink implements RemoteAgent {
     const named = (newer ?? offered[0] ?? older.find(({ transport }) => transport === "JSONRPC"))?.url;
     const url = named === undefined ? null : URL.parse(named, at.href);
     if (url === null) throw this.failure("has no agent card that offers JSON-RPC");
+    if (url.username + url.password !== "") throw this.failure("names an address with a password in its card; pass it in `headers`");
     if (url.protocol !== "https:" && url.protocol !== at.protocol) throw this.failure(`names ${url.href} in its card, which lacks TLS`);
     this.found = { url, isOlder: newer === undefined, tenant: newer?.tenant || undefined };
     return this.found;

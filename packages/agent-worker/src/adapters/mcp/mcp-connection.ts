@@ -5,8 +5,10 @@
  * - M5: A request that the server did not take is made once more over a new connection. The server may be away for a moment meanwhile.
  * - M6: Every other lost answer is an error that tells the step's journal that the call may have happened. Then the tool's `onDoubt` decides.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { createMCPClient, type MCPClient, MCPClientError } from "@ai-sdk/mcp";
+import { loginOf, withoutLogins } from "@triad/protocol";
 import { neverArrived } from "../../services/effects/uncertain-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
@@ -84,8 +86,9 @@ export class McpConnection {
     const { server, closing } = this;
     const initializationOptions = { signal: closing.signal };
     if ("url" in server) {
-      const { url, headers = {} } = server;
-      const transport = { type: "http", url, headers: { ...headers }, fetch: mcpFetch() } as const;
+      const { url, headers: login } = loginOf(new URL(server.url));
+      const isNamed = Object.keys(server.headers ?? {}).some((name) => name.toLowerCase() === "authorization");
+      const transport = { type: "http", url, headers: { ...(isNamed ? {} : login), ...server.headers }, fetch: mcpFetch() } as const;
       return { client: createMCPClient({ transport, initializationOptions }), isOver: () => false };
     }
     const transport = new CommandTransport(server);
@@ -98,7 +101,7 @@ export class McpConnection {
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */
   private problem(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
-    return Object.assign(new Error(`MCP server ${this.label}: ${what}: ${reasonOf(error)}`), { code });
+    return Object.assign(new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`), { code });
   }
 }
 

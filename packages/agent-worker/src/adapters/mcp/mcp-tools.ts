@@ -1,6 +1,6 @@
 /** Tools of an MCP server, through the AI SDK's client. Connects on the first request: for the list of tools, or for a tool call. */
 import type { ListToolsResult } from "@ai-sdk/mcp";
-import { TriadError } from "@triad/protocol";
+import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
 import type { McpLink } from "../../services/ports.ts";
 import type { McpServer, Tool, ToolCallOptions } from "../../turn.ts";
@@ -16,10 +16,12 @@ const PAGES_MAX = 100;
 export function mcpLink(given: McpServer): McpLink {
   const server = typeof given === "string" ? readServer(given) : given;
   const label = labelOf(server);
-  const connection = new McpConnection(server, label);
+  // The label is recorded and must stay as it is. The arguments of a command may contain an address.
+  const shown = withoutLogins(label);
+  const connection = new McpConnection(server, shown);
   return {
     label,
-    definitions: () => toolsOf(connection, label),
+    definitions: () => toolsOf(connection, shown),
     tools: (definitions) =>
       Object.fromEntries((definitions as readonly Definition[]).map((definition) => [definition.name, toolOf(definition, connection)])),
     close: () => connection.close(),
@@ -28,7 +30,8 @@ export function mcpLink(given: McpServer): McpLink {
 
 function labelOf(server: Exclude<McpServer, string>): string {
   if ("url" in server) {
-    if (!/^https?:/.test(server.url) || !URL.canParse(server.url)) throw invalid(`"${server.url}" is not an http:// or https:// URL`);
+    if (!/^https?:/.test(server.url) || !URL.canParse(server.url))
+      throw invalid(`"${shownAddress(server.url)}" is not an http:// or https:// URL`);
     const { origin, pathname } = new URL(server.url);
     return origin + pathname;
   }

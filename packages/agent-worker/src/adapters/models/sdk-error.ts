@@ -2,7 +2,7 @@
  * Converts errors of a model's endpoint to the error that fails the step. It says what to do, whether another
  * attempt may help, and when the endpoint may be asked again.
  */
-import { limits, TriadError } from "@triad/protocol";
+import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError } from "ai";
 import { mayHaveHappened } from "../../services/effects/uncertain-outcome.ts";
 import type { CutShort } from "../../services/model.ts";
@@ -36,7 +36,7 @@ export function asModelError(endpoint: Endpoint, error: unknown, signal: AbortSi
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
   const words = APICallError.isInstance(error) ? wordsOf(error, endpoint) : messageOf(error);
-  const message = `${label}: ${keysOf(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), words)}`;
+  const message = `${label}: ${keysOf(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {

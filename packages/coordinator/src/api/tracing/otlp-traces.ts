@@ -6,6 +6,7 @@ import { DiagLogLevel, diag, type HrTime, SpanKind, SpanStatusCode, TraceFlags }
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
 import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace";
+import { withoutLogins } from "@triad/protocol";
 import type { TraceSpan } from "./task-trace.ts";
 import { type IsSampled, samplerOf } from "./trace-sampler.ts";
 
@@ -22,7 +23,9 @@ export class OtlpTraces {
     .merge(resourceFromAttributes({ "service.name": "triad" }))
     .merge(detectResources({ detectors: [envDetector] }));
 
-  constructor(env: Readonly<Record<string, string | undefined>>, warn: (message: string) => void) {
+  constructor(env: Readonly<Record<string, string | undefined>>, tell: (message: string) => void) {
+    // The exporter quotes addresses.
+    const warn = (message: string): void => tell(withoutLogins(message));
     // Its warnings are about settings that it can't read. Its errors are reported below.
     const ignore = (): void => undefined;
     const logger = { error: ignore, warn, info: ignore, debug: ignore, verbose: ignore };
