@@ -59,7 +59,8 @@ const TEAM = `import { defineTeam } from "@triad/agent-worker";
 const prompt = { template: "x", version: 1 };
 const step = async (turn) => turn.finish({ output: "heard " + (await turn.ask("May " + turn.input + "?")) + " in " + turn.conversation });
 const caller = async (turn) => turn.finish({ output: (await turn.call("asker", { input: turn.input })).output });
-export default defineTeam({ name: "t", agents: [{ name: "asker", prompt, step }, { name: "caller", prompt, step: caller }] });
+const long = (turn) => turn.finish({ output: turn.input.repeat(20) });
+export default defineTeam({ name: "t", agents: [{ name: "asker", prompt, step }, { name: "caller", prompt, step: caller }, { name: "long", prompt, step: long }] });
 `;
 
 beforeAll(async () => {
@@ -157,6 +158,14 @@ describe("every route", () => {
     expect(open.filter((path) => path.startsWith("/v1/"))).toEqual(["/v1/sign-in"]);
   });
 
+  it("about the whole cluster needs operate, unless the manual lets a reader see it", () => {
+    const weaker = routes.filter((route) => route["x-in-spaces"] === false && route["x-right"] !== "operate");
+    expect(weaker.map(({ method, path }) => `${method} ${path}`).sort()).toEqual([
+      ...["GET /metrics", "GET /v1/agents", "GET /v1/agents/{id}", "GET /v1/agents/{id}/history", "GET /v1/cluster"],
+      ...["GET /v1/coordinators", "GET /v1/history", "GET /v1/versions", "POST /v1/routing/explain"],
+    ]);
+  });
+
   it("refuses keys that lack its right, and keys of a space if it is about the whole cluster", async () => {
     for (const route of routes) {
       const right = route["x-right"];
@@ -242,6 +251,23 @@ describe("a space", () => {
     expect(await owner.changeTasks("retry", [open.id])).toMatchObject([{ error: { message: expect.stringContaining("it is cancelled") } }]);
   });
 
+  it("keeps the whole of a name with @", async () => {
+    const opened: { task: string; conversation: string }[] = [];
+    for (const conversation of ["7@east", "7@west", "7", "7@east@acme", "eve+1@example.org"])
+      opened.push(await (await send("web@acme", "POST", "/v1/tasks", { input: "go", to: "asker", conversation })).json());
+    const ids = ["7@east@acme", "7@west@acme", "7@acme", "7@east@acme", "eve+1@example.org@acme"];
+    expect(opened.map(({ conversation }) => conversation)).toEqual(ids);
+    const last = opened.at(-1)?.task ?? "";
+    await eventually("the agent asks", async () => (await owner.task(last)).status === "waiting");
+    expect((await send("web@acme", "GET", "/v1/conversations/eve%2B1%40example.org")).status).toBe(200);
+    for (const path of ["conversations/7@beta", "schedules/daily@beta", "keys/customer@beta"])
+      expect((await send("admin@acme", "DELETE", `/v1/${path}`)).status, path).toBe(404);
+    const schedule = { id: "daily@east", cron: "0 9 * * *", task: { input: "x" } };
+    expect(await (await send("web@acme", "POST", "/v1/schedules", schedule)).json()).toMatchObject({ id: "daily@east@acme" });
+    expect((await send("web@acme", "DELETE", "/v1/schedules/daily@east")).ok).toBe(true);
+    for (const { task } of opened) await send("web@acme", "DELETE", `/v1/tasks/${task}`);
+  });
+
   it("has limits, and a refusal names them", async () => {
     await owner.limitSpace("gamma", { tasksPerMinute: 0 });
     const refused = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });
@@ -278,8 +304,12 @@ describe("a key", () => {
 });
 
 describe("a person's data", () => {
-  const run = (word: string) =>
-    runCli(["data", word, "--user", "ada", "--url", triad.url], { cwd: folder, env: { TRIAD_API_TOKEN: TOKEN }, timeoutMs: 30_000 });
+  const run = (word: string, ...more: readonly string[]) =>
+    runCli(["data", word, ...more, "--user", "ada", "--url", triad.url], {
+      cwd: folder,
+      env: { TRIAD_API_TOKEN: TOKEN },
+      timeoutMs: 30_000,
+    });
 
   it("can be exported and deleted, with the tasks that agents called", async () => {
     const order = { input: "call me Ada", to: "caller", user: "ada", conversation: "adas" };
@@ -297,5 +327,28 @@ describe("a person's data", () => {
     expect(await ofAda()).toEqual([]);
     expect((await send("web@beta", "GET", "/v1/conversations/adas")).status).toBe(404);
     expect((await owner.tasks({ q: "dear" })).tasks).toEqual([]);
+  });
+
+  it("is that of one space, and is in no later backup", async () => {
+    for (const [conversation, word] of [
+      ["hers@acme", "quince"],
+      ["hers@beta", "medlar"],
+      ["hers", "sloe"],
+    ] as const) {
+      const { id } = await owner.submit({ input: `${word} `.repeat(4_000), to: "long", user: "ada", conversation });
+      await eventually("it has ended", async () => (await owner.task(id)).status === "completed");
+    }
+    const backup = async (): Promise<readonly string[]> => {
+      const answer = await fetch(`${triad.url}/v1/backup`, { headers: { authorization: `Bearer ${TOKEN}` } });
+      const bytes = Buffer.from(await answer.arrayBuffer());
+      return ["quince", "medlar", "sloe"].filter((word) => bytes.includes(word));
+    };
+    expect(await backup()).toEqual(["quince", "medlar", "sloe"]);
+    for (const word of ["export", "delete"])
+      expect(await run(word)).toMatchObject({ stdout: "", stderr: expect.stringContaining("--no-space, --space acme, --space beta") });
+    expect(await run("delete", "--space", "beta")).toMatchObject({ code: 0 });
+    expect(await run("delete", "--no-space")).toMatchObject({ code: 0 });
+    expect(await backup()).toEqual(["quince"]);
+    expect((await owner.deeds())[0]).toMatchObject({ who: "owner", did: "NoteBackup" });
   });
 });

@@ -23,7 +23,7 @@ let status = 500;
 const receiver = createServer((request, response) => {
   void text(request).then((body) => {
     hooks.push({ id: String(request.headers["webhook-id"]), body: JSON.parse(body) });
-    response.writeHead(status).end();
+    response.writeHead(request.headers.authorization === `Basic ${btoa("hook:p@ss")}` ? status : 401).end();
   });
 });
 let folder = "";
@@ -32,7 +32,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(import.meta.dirname, ".webhooks-"));
   writeFileSync(join(folder, "team.ts"), TEAM);
   await new Promise<void>((resolve) => receiver.listen(0, "127.0.0.1", resolve));
-  process.env["TRIAD_WEBHOOKS"] = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hooks`;
+  process.env["TRIAD_WEBHOOKS"] = `http://hook:p%40ss@127.0.0.1:${(receiver.address() as AddressInfo).port}/hooks`;
   process.env["TRIAD_WEBHOOK_SECRET"] = `whsec_${Buffer.alloc(32, 7).toString("base64")}`;
 });
 afterAll(() => {

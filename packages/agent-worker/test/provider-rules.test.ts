@@ -82,9 +82,9 @@ test("a tool takes a date as text, and the rest of its schema is described as th
     turn.finish({ output: (await turn.generate({ tools: { reserve, plain } })).toolCalls }),
   );
   expect([error, JSON.parse(output)]).toMatchObject([undefined, [{ result: 2031 }]]);
-  const { tools = [] } = server.requests[0] as { readonly tools?: readonly { readonly parameters: unknown }[] };
-  expect(tools[0]?.parameters).toMatchObject({ properties: { stay: { properties: { from: { type: "string", format: "date-time" } } } } });
-  expect(tools[1]?.parameters).toEqual(await asSchema(plain.inputSchema).jsonSchema);
+  const { tools = [] } = server.requests[0] as { readonly tools?: readonly unknown[] };
+  expect(tools[0]).toHaveProperty("parameters.properties.stay.properties.from", { type: "string", format: "date-time" });
+  expect(tools[1]).toHaveProperty("parameters", await asSchema(plain.inputSchema).jsonSchema);
 });
 
 test("a schema that can't be described fails with the name of its tool", async () => {

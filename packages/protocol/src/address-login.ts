@@ -26,5 +26,5 @@ export interface Login {
 export function loginOf({ href, username, password }: Readonly<Record<"href" | "username" | "password", string>>): Login {
   if (username === "" && password === "") return { url: href, headers: {} };
   const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
-  return { url: withoutLogins(href), headers: { authorization: `Basic ${btoa(bytes)}` } };
+  return { url: href.replace(/\/\/[^/]*@/, "//"), headers: { authorization: `Basic ${btoa(bytes)}` } };
 }

@@ -1,7 +1,7 @@
 /** Generated ids are valid everywhere, and use all the random bytes that they get. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type IdKind, isId, isToken, mintId } from "../src/ids.ts";
+import { type IdKind, isId, isToken, mintId, nameIn, spaceOf } from "../src/ids.ts";
 
 const kinds: readonly IdKind[] = ["task", "conversation", "request", "boot", "node", "cluster"];
 const bytes = fc.uint8Array({ minLength: 26, maxLength: 26 });
@@ -36,3 +36,14 @@ describe("ids", () => {
     for (const bad of ["a.b", "a:b", "a~b", "a".repeat(65)]) expect(isToken(bad), bad).toBe(false);
   });
 });
+
+it.each([
+  ["chat@acme", "chat", "acme"],
+  ["1001@north@acme", "1001@north", "acme"],
+  ["ada+shop@example.com@acme", "ada+shop@example.com", "acme"],
+  ["ada@example.com", "ada@example.com", ""],
+])("%s is the name %s in the space '%s'", (id, name, space) => expect([isId(id), nameIn(id), spaceOf(id)]).toEqual([true, name, space]));
+
+it.each(["@acme", "a@", "a@@acme", "a/b@c@acme", "a@b c@acme", `${"a".repeat(127)}@b@acme`])("%s is no id", (id) =>
+  expect(isId(id)).toBe(false),
+);

@@ -10,7 +10,7 @@ import { resolve } from "node:path";
 import { finished } from "node:stream/promises";
 import { pathToFileURL } from "node:url";
 import type { TeamDefinition } from "@triad/agent-worker";
-import { isErrorCode, messageOf, TriadError } from "@triad/protocol/words";
+import { isErrorCode, messageOf, TriadError, withoutLogins } from "@triad/protocol/words";
 import { EXIT } from "../exit-code.ts";
 import { note } from "../output.ts";
 
@@ -68,11 +68,11 @@ async function warnOfModels(agents: TeamDefinition["agents"], teamUrl: string): 
   if (embedding === undefined && agents.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
   const missing = typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env: process.env }) : undefined;
-  if (missing !== undefined) note(`${TEAM_WARNING}the embedding model ${embedding} ${missing}`);
+  if (missing !== undefined) note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
   for (const { name, model, modelObject } of agents) {
     // A model object made by the author brings its own provider and key, so there is nothing to check.
     const lacks = model === undefined || modelObject !== undefined ? undefined : modelLacks(model, { teamUrl, env: process.env });
-    if (lacks !== undefined) note(`${TEAM_WARNING}agent ${name} can't answer yet: ${model} ${lacks}`);
+    if (lacks !== undefined) note(`${TEAM_WARNING}agent ${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /** GET /v1/backup: the bytes of the archive. However the request ends, the copy of the state is released. */
 import { setTimeout as pause } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { OpenBackup } from "../../src/backup/live-backup.ts";
 import { expectError, harness } from "./harness.ts";
 
@@ -78,4 +78,17 @@ test("GET /v1/backup requires the token, and answers with an ordinary error if n
   expectError(await h.server.inject("/v1/backup"), "TRIAD_UNAUTHORIZED");
   const headers = { authorization: "Bearer secret" };
   expect(expectError(await h.server.inject({ url: "/v1/backup", headers }), "TRIAD_BACKUP_FAILED").message).toBe("no room");
+});
+
+test("nothing is sent if the download can't be written into the audit log", async () => {
+  const backup = new FakeBackup(1, "ends");
+  await using h = harness({ backup });
+  vi.spyOn(h.api, "noteBackup").mockRejectedValue(new TriadError("TRIAD_NO_LEADER"));
+  expect((await h.server.inject("/v1/backup")).json()).toMatchObject({ error: { code: "TRIAD_NO_LEADER" } });
+  await closed(backup);
+});
+
+test("a route that names no right can't be added", async () => {
+  await using h = harness();
+  expect(() => h.server.get("/v1/more", () => "")).toThrow("/v1/more must name a right");
 });

@@ -362,6 +362,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { id, state: "draining" };
   }
 
+  noteBackup(_who: string): Promise<void> {
+    return Promise.resolve();
+  }
+
   raiseLevel(): Promise<{ readonly level: number }> {
     return Promise.resolve({ level: ++this.level });
   }
