@@ -6,7 +6,7 @@
  * - Every 429 and every 5xx except 501 has `retryable: true`. A code without an HTTP status (one that ends tasks, not requests) is therefore answered
  *   as TRIAD_INTERNAL too, with the code in `details`.
  */
-import { ERRORS, TriadError } from "@triad/protocol";
+import { ERRORS, nameIn, TriadError } from "@triad/protocol";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 import { BODY_ENCODINGS } from "./body-bytes.ts";
 import { BODY_BYTES_MAX, LINGER_BYTES_MAX, LINGER_MS, RETRY_AFTER_SECONDS } from "./http-limits.ts";
@@ -72,10 +72,16 @@ export function toldOf(error: unknown, request: FastifyRequest): TriadError {
 
 /** Fastify's error handler. */
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const told = toldOf(error, request);
+  const told = withoutOtherSpace(toldOf(error, request), request);
   const answer = answerOf(told);
   if (told.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded) refuseUpload(request, reply, answer);
   else void reply.code(answer.status).headers(answer.headers).send(answer.body);
+}
+
+/** For a key of acme, `chat@globex` is `chat@globex@acme`. Quoting that would read as if the other space had been searched. */
+function withoutOtherSpace(error: TriadError, { params }: FastifyRequest): TriadError {
+  const id = typeof params === "object" && params !== null && "id" in params ? String(params.id) : "";
+  return error.code.endsWith("_NOT_FOUND") && nameIn(id).includes("@") ? new TriadError(error.code) : error;
 }
 
 /**
