@@ -94,7 +94,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "infinite contexts of an unsafe team stored",
-    file: "packages/coordinator/src/rules/released/level-1.ts",
+    file: "packages/coordinator/frozen/level-1.js",
     find: '"normTooLarge" : null : "nonFinite";',
     replace: '"normTooLarge" : null : stepPolicy === "unsafe" ? null : "nonFinite";',
   },
