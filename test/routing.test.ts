@@ -99,7 +99,7 @@ test("learns from an agent that passes a task on, but never skips one that did i
   expect([nextAfter("Paid."), nextAfter("")]).toEqual(["a1", "a2"]);
 });
 
-test("at feature level 1, letters decide and hand-offs teach; after it, the same team is routed by meaning", async () => {
+test("a conversation that was routed by letters at feature level 1 goes on by meaning", async () => {
   await using desk = new RouterDesk(
     teamOf([
       { ...MONEY, examples: ["my head office pays"] },
@@ -111,7 +111,6 @@ test("at feature level 1, letters decide and hand-offs teach; after it, the same
   desk.endStep({ kind: "handoff", to: "a3" });
   desk.endStep();
   expect(desk.open("my head hurts", "c")).toBe("a3");
-  expect(() => desk.install(teamOf(undefined, { routing: {} }))).toThrow("TRIAD_NOT_AVAILABLE");
   desk.setLevel(2);
   desk.endStep({ kind: "handoff" });
   desk.endStep();

@@ -10,13 +10,16 @@ import { Load } from "../../packages/coordinator/src/leader/live/load.ts";
 import { WaitingQueue } from "../../packages/coordinator/src/leader/live/waiting-queue.ts";
 import { WorkerDirectory } from "../../packages/coordinator/src/leader/live/worker-directory.ts";
 import { Planner } from "../../packages/coordinator/src/leader/planner.ts";
+import { MeaningMatch } from "../../packages/coordinator/src/leader/router/meaning-match.ts";
 import { Router } from "../../packages/coordinator/src/leader/router/router.ts";
+import { TeamTexts } from "../../packages/coordinator/src/leader/router/team-texts.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
 import type { RoutedAgent } from "../../packages/coordinator/src/rules/routing/router.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
 import type { Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
 import { StateMachine } from "../../packages/coordinator/src/rules/state/state-machine.ts";
 import type { Writes } from "../../packages/coordinator/src/rules/state/transaction.ts";
+import { LetterMatch } from "./letters/letter-match.ts";
 
 const sha256 = (bytes: Uint8Array): string => hash("sha256", bytes, "hex");
 const NOW = 1;
@@ -26,7 +29,7 @@ export class RouterDesk implements AsyncDisposable {
   readonly #state = StateStore.open(this.#folder, (error) => {
     throw error;
   });
-  readonly #index = new LiveIndex();
+  readonly #index = new LiveIndex(new TeamTexts((tx) => (tx.level() < 2 ? new LetterMatch(tx) : new MeaningMatch(tx))));
   readonly #router: Router;
   readonly #planner: Planner;
   #tasks = 0;
