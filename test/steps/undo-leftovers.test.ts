@@ -1,6 +1,7 @@
 /** After an undo, each call is undone, or was never made, or a person is asked about it by name. And the conversation does not claim what was undone. */
 import { describe, expect, test } from "vitest";
 import type { AgentConfig, EffectOptions, Turn } from "../../packages/agent-worker/src/index.ts";
+import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const ONCE = { retry: { attempts: 1 } };
@@ -124,6 +125,17 @@ test("a person is asked if the undo loses its thread again and again", async () 
   expect(question?.text).toMatch(/lost its worker.*"hold" \(effect 1\)/);
   if (question !== undefined) cluster.answer(question, "null");
   expect(cluster.task("t").status).toBe("cancelled");
+});
+
+test("a person is asked if the agent of an earlier step has left the team", async () => {
+  const step: AgentConfig["step"] = async (turn) =>
+    turn.agent === "rooms"
+      ? turn.handoff({ to: "cashier", output: await hold(turn, new Set(), "room") })
+      : turn.finish({ output: await turn.ask("Pay?") });
+  const cluster = await ran(step, ONCE, ["rooms", "cashier"]);
+  cluster.state.records.delete(keys.agent("rooms"));
+  cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
+  expect(asked(cluster)).toEqual([expect.stringMatching(/"rooms" is no longer in the team.*"hold" \(effect 1\)/)]);
 });
 
 describe("an agent that gives back what another call reserved", () => {

@@ -54,6 +54,8 @@ export class Application {
   readonly rehearsal: boolean;
   /** Ended tasks and finished steps. After the command, their callers are told, and calls that nobody waits for any more are cancelled. */
   readonly over: { readonly task: string; readonly step?: number }[] = [];
+  /** Tasks that have begun to undo a step. After the command, a person is asked if its agent is gone. */
+  readonly undoing: string[] = [];
   private assigned = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {

@@ -7,6 +7,7 @@ import { unservable } from "./candidates.ts";
 import { keys } from "./keys.ts";
 import type { AgentRecord, TaskRecord } from "./records.ts";
 import { endTask } from "./task-lifecycle.ts";
+import { askToUndo } from "./undo-by-hand.ts";
 
 /** An agent that exists only in another version whose workers are still running. */
 export interface Extra {
@@ -114,5 +115,7 @@ function failIfGone(app: Application, seen: TaskRecord, gone: readonly string[])
       : open
         ? unservable(app, task, task.step.requires)
         : undefined;
-  if (error !== undefined) endTask(app, task, conversation, "failed", { error, picks: [] });
+  if (error === undefined) return;
+  if (task.undoing === undefined) endTask(app, task, conversation, "failed", { error, picks: [] });
+  else askToUndo(app, task, error);
 }

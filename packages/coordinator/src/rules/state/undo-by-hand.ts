@@ -11,6 +11,13 @@ import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
 
+export function askIfAgentIsGone(app: Application, id: string): void {
+  const task = app.tx.task(id);
+  const agent = task?.undoing === undefined ? undefined : task.step?.members.at(-1)?.agent;
+  if (task === undefined || agent == null || app.tx.agent(agent) !== undefined) return;
+  askToUndo(app, task, { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${agent}" is no longer in the team` });
+}
+
 /** The answer ends the undo of this step. `--repeat` starts it again. */
 export function askToUndo(app: Application, task: TaskRecord, why: TaskError): void {
   const { step } = task;
