@@ -1,5 +1,5 @@
 /** Defines every command with its flags. A command's module is loaded only when it runs, which keeps `triad --help` and `triad status` fast. */
-import { aggregateNames, TriadError, WHEN_BUSY } from "@triad/protocol/words";
+import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
 import { addAccessCommands } from "./access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
@@ -252,7 +252,9 @@ function addWorkCommands(program: Command, done: Done): void {
     .option("--deadline <duration>", "let the task expire after this time, such as 30s or 5m")
     .option("--to <agent>", "the agent of the first step (default: the router chooses)")
     .option("--start-at <time>", 'start the task later and do not wait for its answer, such as 2h or "tomorrow at 9 in Berlin"')
-    .addOption(new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(WHEN_BUSY))
+    .addOption(
+      new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(ALL_WHEN_BUSY),
+    )
     .option("--key <key>", "idempotency key: the same task submitted again with the same key is not run again")
     .option("--stream", "print the answer while it is written")
     .action(async (text: string, options) => done(await (await import("./commands/submit.ts")).runSubmit(text, options)));

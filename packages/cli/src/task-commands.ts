@@ -1,5 +1,5 @@
 /** Defines the commands that show tasks and conversations, and those with which a person changes a task. */
-import { LABELS, WHEN_BUSY } from "@triad/protocol/words";
+import { ALL_WHEN_BUSY, LABELS } from "@triad/protocol/words";
 import { type Command, Option } from "commander";
 import { collect } from "./values.ts";
 
@@ -69,7 +69,9 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
     .option("--conversation <id>", "open all its tasks in this conversation (default: a new one for each task)")
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .option("--to <agent>", "the agent of the first step (default: the router chooses)")
-    .addOption(new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(WHEN_BUSY))
+    .addOption(
+      new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(ALL_WHEN_BUSY),
+    )
     .option("--replace", "take the place of the schedule with this id")
     .action(async (cron: string, text: string, options) =>
       done(await (await import("./commands/schedule.ts")).runScheduleAdd(cron, text, options)),

@@ -4,12 +4,15 @@
  */
 import { z } from "zod";
 import { storedBodySchema } from "./body.ts";
-import { TRANSCRIPT_EVENT_TYPES } from "./enums.ts";
+import { ALL_EVENT_TYPES } from "./enums.ts";
 import { FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
 import { factsDeltaSchema, optional, type Shape, text, whole } from "./schema-parts.ts";
 
 /** The author of what the cluster itself tells a conversation, in an `observed` event with a step. No agent can have this name. */
 export const CLUSTER_VOICE = "[triad]";
+
+/** The text of the `ended` event of a task whose message a guardrail has refused. */
+export const REFUSED = "refused";
 
 export const eventSchema = z.object({
   /** From 1, without gaps. */
@@ -17,15 +20,15 @@ export const eventSchema = z.object({
   /** Id of the previous event. Empty for the first. */
   prev: text(64),
   id: text(64),
-  type: z.enum(TRANSCRIPT_EVENT_TYPES),
+  type: z.enum(ALL_EVENT_TYPES),
   /** Log time, milliseconds since the epoch. */
   at: whole,
   task: text(FULL_ID_LENGTH_MAX),
   /** The number of the step that it is about, or 0. */
   step: whole,
-  /** `step`: the agent. `observed`: who said it. `opened`: "user". `ended`: "". */
+  /** `step`, `round`: the agent. `observed`: who said it. `opened`: "user". `ended`: "". */
   by: text(NAME_LENGTH_MAX),
-  /** `opened`: the input. `step`: the output. `observed`: the text. `ended`: the status. */
+  /** `opened`: the input. `step`: the output. `observed`: the text. `ended`: the status. `round`: what a model said and what its tools returned, as JSON. */
   text: text(INLINE_BODY_BYTES_MAX),
   /** Set if the output is too large for the log. `text` is then its beginning, and this identifies the full text. The event's id covers it too. */
   body: optional(storedBodySchema),
@@ -33,3 +36,9 @@ export const eventSchema = z.object({
   facts: factsDeltaSchema,
 });
 export interface TranscriptEvent extends Shape<typeof eventSchema> {}
+
+/** The events that are part of the talk: no rounds of models, and nothing of a task whose message a guardrail has refused. */
+export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(events: readonly E[]): readonly E[] {
+  const refused = new Set(events.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
+  return events.filter(({ type, task }) => type !== "round" && !refused.has(task));
+}

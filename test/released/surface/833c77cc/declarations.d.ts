@@ -561,11 +561,7 @@ const taskOrder: z.ZodObject<{
     maxTransitions: z.ZodNumber;
     budgetUsd: z.ZodExactOptional<z.ZodNumber>;
     to: z.ZodExactOptional<z.ZodString>;
-    whenBusy: z.ZodExactOptional<z.ZodEnum<{
-        interrupt: "interrupt";
-        queue: "queue";
-        reject: "reject";
-    }>>;
+    whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
     user: z.ZodExactOptional<z.ZodString>;
 }, z.core.$strip>;
 export interface TaskOrder extends Shape<typeof taskOrder> {
@@ -604,11 +600,7 @@ const openTask: z.ZodObject<{
     maxTransitions: z.ZodNumber;
     budgetUsd: z.ZodExactOptional<z.ZodNumber>;
     to: z.ZodExactOptional<z.ZodString>;
-    whenBusy: z.ZodExactOptional<z.ZodEnum<{
-        interrupt: "interrupt";
-        queue: "queue";
-        reject: "reject";
-    }>>;
+    whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
     type: z.ZodLiteral<"OpenTask">;
     task: z.ZodString;
     conversation: z.ZodString;
@@ -1365,11 +1357,7 @@ const addSchedule: z.ZodObject<{
         maxTransitions: z.ZodNumber;
         budgetUsd: z.ZodExactOptional<z.ZodNumber>;
         to: z.ZodExactOptional<z.ZodString>;
-        whenBusy: z.ZodExactOptional<z.ZodEnum<{
-            interrupt: "interrupt";
-            queue: "queue";
-            reject: "reject";
-        }>>;
+        whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
         user: z.ZodExactOptional<z.ZodString>;
     }, z.core.$strip>;
     nextAt: z.ZodExactOptional<z.ZodNumber>;
@@ -1658,11 +1646,7 @@ export const commandSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
     maxTransitions: z.ZodNumber;
     budgetUsd: z.ZodExactOptional<z.ZodNumber>;
     to: z.ZodExactOptional<z.ZodString>;
-    whenBusy: z.ZodExactOptional<z.ZodEnum<{
-        interrupt: "interrupt";
-        queue: "queue";
-        reject: "reject";
-    }>>;
+    whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
     type: z.ZodLiteral<"OpenTask">;
     task: z.ZodString;
     conversation: z.ZodString;
@@ -2375,11 +2359,7 @@ export const commandSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
         maxTransitions: z.ZodNumber;
         budgetUsd: z.ZodExactOptional<z.ZodNumber>;
         to: z.ZodExactOptional<z.ZodString>;
-        whenBusy: z.ZodExactOptional<z.ZodEnum<{
-            interrupt: "interrupt";
-            queue: "queue";
-            reject: "reject";
-        }>>;
+        whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
         user: z.ZodExactOptional<z.ZodString>;
     }, z.core.$strip>;
     nextAt: z.ZodExactOptional<z.ZodNumber>;
@@ -2746,11 +2726,7 @@ const propose: z.ZodObject<{
         maxTransitions: z.ZodNumber;
         budgetUsd: z.ZodExactOptional<z.ZodNumber>;
         to: z.ZodExactOptional<z.ZodString>;
-        whenBusy: z.ZodExactOptional<z.ZodEnum<{
-            interrupt: "interrupt";
-            queue: "queue";
-            reject: "reject";
-        }>>;
+        whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
         type: z.ZodLiteral<"OpenTask">;
         task: z.ZodString;
         conversation: z.ZodString;
@@ -3463,11 +3439,7 @@ const propose: z.ZodObject<{
             maxTransitions: z.ZodNumber;
             budgetUsd: z.ZodExactOptional<z.ZodNumber>;
             to: z.ZodExactOptional<z.ZodString>;
-            whenBusy: z.ZodExactOptional<z.ZodEnum<{
-                interrupt: "interrupt";
-                queue: "queue";
-                reject: "reject";
-            }>>;
+            whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
             user: z.ZodExactOptional<z.ZodString>;
         }, z.core.$strip>;
         nextAt: z.ZodExactOptional<z.ZodNumber>;
@@ -3669,12 +3641,7 @@ export const dispatchBodySchema: z.ZodObject<{
         seq: z.ZodNumber;
         prev: z.ZodString;
         id: z.ZodString;
-        type: z.ZodEnum<{
-            ended: "ended";
-            observed: "observed";
-            opened: "opened";
-            step: "step";
-        }>;
+        type: z.ZodEnum<{ [M in import("@triad/protocol").TranscriptEventType]: M }>;
         at: z.ZodNumber;
         task: z.ZodString;
         step: z.ZodNumber;
@@ -3911,12 +3878,7 @@ const transcript: z.ZodObject<{
         seq: z.ZodNumber;
         prev: z.ZodString;
         id: z.ZodString;
-        type: z.ZodEnum<{
-            ended: "ended";
-            observed: "observed";
-            opened: "opened";
-            step: "step";
-        }>;
+        type: z.ZodEnum<{ [M in import("@triad/protocol").TranscriptEventType]: M }>;
         at: z.ZodNumber;
         task: z.ZodString;
         step: z.ZodNumber;
@@ -4257,11 +4219,7 @@ export const messageSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
         maxTransitions: z.ZodNumber;
         budgetUsd: z.ZodExactOptional<z.ZodNumber>;
         to: z.ZodExactOptional<z.ZodString>;
-        whenBusy: z.ZodExactOptional<z.ZodEnum<{
-            interrupt: "interrupt";
-            queue: "queue";
-            reject: "reject";
-        }>>;
+        whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
         type: z.ZodLiteral<"OpenTask">;
         task: z.ZodString;
         conversation: z.ZodString;
@@ -4974,11 +4932,7 @@ export const messageSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
             maxTransitions: z.ZodNumber;
             budgetUsd: z.ZodExactOptional<z.ZodNumber>;
             to: z.ZodExactOptional<z.ZodString>;
-            whenBusy: z.ZodExactOptional<z.ZodEnum<{
-                interrupt: "interrupt";
-                queue: "queue";
-                reject: "reject";
-            }>>;
+            whenBusy: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").WhenBusy]: M }>>;
             user: z.ZodExactOptional<z.ZodString>;
         }, z.core.$strip>;
         nextAt: z.ZodExactOptional<z.ZodNumber>;
@@ -5248,12 +5202,7 @@ export const messageSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
         seq: z.ZodNumber;
         prev: z.ZodString;
         id: z.ZodString;
-        type: z.ZodEnum<{
-            ended: "ended";
-            observed: "observed";
-            opened: "opened";
-            step: "step";
-        }>;
+        type: z.ZodEnum<{ [M in import("@triad/protocol").TranscriptEventType]: M }>;
         at: z.ZodNumber;
         task: z.ZodString;
         step: z.ZodNumber;
@@ -7384,7 +7333,7 @@ export interface ScheduleFields<How> {
         readonly facts?: Readonly<Record<string, Json>>;
         readonly observations?: readonly Observation[];
         readonly to?: AgentName;
-        readonly whenBusy?: "queue" | "interrupt" | "reject";
+        readonly whenBusy?: import("@triad/protocol").WhenBusy;
         readonly user?: string;
     };
 }
@@ -7396,7 +7345,7 @@ export interface ScheduleView {
     readonly conversation?: string;
     readonly to?: string;
     readonly requires?: Requirements;
-    readonly whenBusy?: "queue" | "interrupt" | "reject";
+    readonly whenBusy?: import("@triad/protocol").WhenBusy;
     readonly user?: string;
     readonly addedAt: string;
     readonly nextAt?: string;
@@ -7547,7 +7496,7 @@ export interface SubmitFields<How, Start> {
     readonly facts?: Readonly<Record<string, Json>>;
     readonly observations?: readonly Observation[];
     readonly to?: AgentName;
-    readonly whenBusy?: "queue" | "interrupt" | "reject";
+    readonly whenBusy?: import("@triad/protocol").WhenBusy;
     readonly user?: string;
     readonly startAt?: Start;
     readonly idempotencyKey?: string;
@@ -7733,7 +7682,7 @@ export interface TranscriptEvent {
     readonly seq: number;
     readonly prev: string;
     readonly id: string;
-    readonly type: "observed" | "opened" | "step" | "ended";
+    readonly type: import("@triad/protocol").TranscriptEventType;
     readonly at: number;
     readonly task: string;
     readonly step: number;
@@ -7957,7 +7906,8 @@ export const ALL_ROUTE_REASONS: readonly ["best", "nearTie", "incumbent", "only"
 export type RouteReason = import("@triad/protocol").RouteReason;
 export type ReleasedRouteReason = (typeof ALL_ROUTE_REASONS)[number];
 export const WHEN_BUSY: readonly ["queue", "interrupt", "reject"];
-export type WhenBusy = (typeof WHEN_BUSY)[number];
+export type WhenBusy = import("@triad/protocol").WhenBusy;
+export type ReleasedWhenBusy = (typeof WHEN_BUSY)[number];
 export const TRANSCRIPT_EVENT_TYPES: readonly ["observed", "opened", "step", "ended"];
 export type TranscriptEventType = import("@triad/protocol").TranscriptEventType;
 export type ReleasedTranscriptEventType = (typeof TRANSCRIPT_EVENT_TYPES)[number];
@@ -11400,12 +11350,7 @@ export const eventSchema: z.ZodObject<{
     seq: z.ZodNumber;
     prev: z.ZodString;
     id: z.ZodString;
-    type: z.ZodEnum<{
-        ended: "ended";
-        observed: "observed";
-        opened: "opened";
-        step: "step";
-    }>;
+    type: z.ZodEnum<{ [M in import("@triad/protocol").TranscriptEventType]: M }>;
     at: z.ZodNumber;
     task: z.ZodString;
     step: z.ZodNumber;

@@ -575,7 +575,8 @@ export const ROUTE_REASONS: readonly ["best", "nearTie", "incumbent", "only", "n
 export type RouteReason = import("@triad/protocol").RouteReason;
 export type ReleasedRouteReason = (typeof ROUTE_REASONS)[number];
 export const WHEN_BUSY: readonly ["queue", "interrupt", "reject"];
-export type WhenBusy = (typeof WHEN_BUSY)[number];
+export type WhenBusy = import("@triad/protocol").WhenBusy;
+export type ReleasedWhenBusy = (typeof WHEN_BUSY)[number];
 export const TRANSCRIPT_EVENT_TYPES: readonly ["observed", "opened", "step", "ended"];
 export type TranscriptEventType = import("@triad/protocol").TranscriptEventType;
 export type ReleasedTranscriptEventType = (typeof TRANSCRIPT_EVENT_TYPES)[number];

@@ -18,12 +18,24 @@ const OPEN_UNIONS = [
   "TaskEventName",
   "TaskStatus",
   "TranscriptEventType",
+  "WhenBusy",
 ] as const;
 
 /** The package that exports them all. */
 const HOME = "@triad/protocol";
 
-export function openUnions(text: string): string {
+/** Schemas, and the types that are generated from them, spell out the members of these unions. They are known by their first members. */
+const SPELT_OUT = [
+  ["TranscriptEventType", /(?<=readonly type: )"observed" \| "opened"[^;]*/g, /z\.ZodEnum<\{\s*ended: "ended";\s*observed: [^}]*\}>/g],
+  ["WhenBusy", /(?<=readonly whenBusy\?: )"queue" \| "interrupt"[^;]*/g, /z\.ZodEnum<\{\s*interrupt: "interrupt";\s*queue: [^}]*\}>/g],
+] as const;
+
+export function openUnions(given: string): string {
+  const text = SPELT_OUT.reduce(
+    (sofar, [name, type, schema]) =>
+      sofar.replace(type, `import("${HOME}").${name}`).replace(schema, `z.ZodEnum<{ [M in import("${HOME}").${name}]: M }>`),
+    given,
+  );
   return text.replaceAll(/^export type (\w+) = ([\s\S]*?);\n(?=[a-z]|$)/gm, (whole, name: string, members: string) =>
     isOpen(name) ? `export type ${name} = import("${HOME}").${name};\nexport type Released${name} = ${members};\n` : whole,
   );

@@ -106,7 +106,8 @@ class Follower {
     const output = typeof record.output === "string" ? record.output : await this.textOf(record.output);
     yield* this.shown?.next(withOutput(withLive(this.recorded.scene, live), output), true) ?? [];
     this.live.clear();
-    yield { type: "stepEnd", step: n, outcome: record.outcome, usage: record.usage };
+    const end = record.outcome === "continue" ? ({ outcome: "handoff", goesOn: true } as const) : { outcome: record.outcome };
+    yield { type: "stepEnd", step: n, ...end, usage: record.usage };
   }
 
   /** What a step did before its task failed or was cancelled. */

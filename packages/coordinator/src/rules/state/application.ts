@@ -2,7 +2,7 @@
  * The context in which one command is applied: the transaction, log time, the command's number, and the resulting events. Events inform the leader
  * and listeners; they are not needed to rebuild Φ.
  */
-import { type CommandResult, type EndStatus, limits, type Pick, type TranscriptEvent } from "@triad/protocol";
+import { type CommandResult, type EndStatus, limits, type Pick, type Refusal, type TranscriptEvent } from "@triad/protocol";
 import { appendEvent } from "../transcript/transcript.ts";
 import { type MaybeStored, releaseBody, retainBody } from "./bodies.ts";
 import { keys } from "./keys.ts";
@@ -27,6 +27,7 @@ export type StateEvent =
       readonly serviceMs: number;
     }
   | { readonly kind: "handoff" }
+  | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
   /** Until level 1. */
   | { readonly kind: "negotiated"; readonly agreement: number; readonly rejected: string | null; readonly secantSquare: number }
   | {

@@ -3,11 +3,12 @@
  * can follow that one. A repeated message gets the same task, by its key or by the id that the new task would have had.
  */
 import { type CommandResult, limits, type OpenTask } from "@triad/protocol";
+import { seenBefore } from "./admission.ts";
 import { type Application, ok } from "./application.ts";
 import { effectResolved } from "./effects.ts";
 import { keys } from "./keys.ts";
 import { scheduleKeyRemoval } from "./retention.ts";
-import { openTask, seenBefore } from "./task-lifecycle.ts";
+import { openTask } from "./task-lifecycle.ts";
 
 /** As many as a dispatch can hold with their questions. */
 const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;

@@ -33,6 +33,7 @@ export function install(app: Application, manifest: TeamManifest, digest: string
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok) throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
   const declared = experiment !== undefined && experiment.edges.length > 0;
+  const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
   tx.put(keys.team, {
     name: manifest.name,
     digest,
@@ -43,6 +44,7 @@ export function install(app: Application, manifest: TeamManifest, digest: string
     idf: manifest.idf,
     agents: [...names, ...added],
     ...(added.length === 0 ? {} : { extras: added }),
+    ...(entry === undefined ? {} : { entry }),
   });
   const stays = new Set([...names, ...added]);
   endWhatIsGone(

@@ -8,10 +8,11 @@
  * S3: A schedule that takes another's place also takes its slot, if that has come and is not started yet. What the leader had computed for the other no longer counts.
  */
 import { type AddSchedule, type CommandResult, limits, type RemoveSchedule, type StartSlot, type TaskError } from "@triad/protocol";
+import { misfitOf } from "./admission.ts";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
-import { misfitOf, openTask } from "./task-lifecycle.ts";
+import { openTask } from "./task-lifecycle.ts";
 
 const notFound = (id: string): CommandResult => refused("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
 

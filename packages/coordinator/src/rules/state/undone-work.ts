@@ -7,7 +7,7 @@ import type { Application } from "./application.ts";
 import { membersOf } from "./assignment.ts";
 import { callText, withNote } from "./call-notes.ts";
 import { changesSince, mergeFacts } from "./facts.ts";
-import type { ConversationRecord, TaskRecord } from "./records.ts";
+import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 import { canUndo, memberOf } from "./undoable.ts";
 
@@ -16,6 +16,8 @@ interface UndoneStep {
   /** The last event before its first start. */
   readonly sees: number;
   readonly calls: readonly string[];
+  /** The facts that only tools without `undo` have set. */
+  readonly lasting: readonly string[];
 }
 
 export function withoutUndone(app: Application, task: TaskRecord, conversation: ConversationRecord, status: EndStatus): ConversationRecord {
@@ -43,22 +45,29 @@ function undoneSteps(tx: StateReader, task: TaskRecord): readonly UndoneStep[] {
       const effects = sees === undefined ? [] : tx.effects(task.id, n, k).filter((effect) => canUndo(tx, effect));
       if (sees === undefined || effects.length === 0) continue;
       const agent = memberOf(tx, task, n, k)?.agent ?? "an agent";
-      steps.push({ n, sees, calls: effects.map((effect) => callText(agent, effect)) });
+      const undone = new Set(effects.flatMap(factNames));
+      const lasting = tx
+        .effects(task.id, n, k)
+        .flatMap(factNames)
+        .filter((name) => !undone.has(name));
+      steps.push({ n, sees, lasting, calls: effects.map((effect) => callText(agent, effect)) });
     }
   }
   return steps;
 }
 
+const factNames = ({ outcome }: EffectRecord): readonly string[] => (outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : []);
+
 /** The values that these steps replaced. A fact that somebody else has set since stays as it is. */
 function earlierFacts(tx: StateReader, conversation: ConversationRecord, task: string, steps: readonly UndoneStep[]): FactsDelta {
-  const undone = new Set(steps.map(({ n }) => n));
+  const undone = new Map(steps.map(({ n, lasting }) => [n, lasting]));
   const earlier = new Map<string, Json>();
   const kept = new Set<string>();
   for (const change of changesSince(tx, conversation, steps[0]?.sees ?? 0)) {
     // An earlier undo of this task has taken back all that came before it.
     if (change.task === task && change.step === 0) break;
     for (const [name, fact] of change.before) {
-      if (change.task !== task || !undone.has(change.step)) kept.add(name);
+      if (change.task !== task || undone.get(change.step)?.includes(name) !== false) kept.add(name);
       else if (!kept.has(name)) earlier.set(name, fact === null || wasUndone(tx, fact) ? null : fact.value);
     }
   }

@@ -3,7 +3,7 @@
  * `TaskView`. Later versions may add fields, but remove none. Answers are not checked at run time: a mistake here must not keep a coordinator from showing a
  * committed task.
  */
-import { ALL_ROUTE_REASONS, aggregateNames, TASK_STATUSES, WHEN_BUSY } from "@triad/protocol";
+import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, TASK_STATUSES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
 
@@ -172,7 +172,7 @@ export const scheduleView = z
     conversation: optional(z.string()).describe("The conversation of all its tasks. If absent, each task has its own."),
     to: optional(z.string()),
     requires: optional(requirements),
-    whenBusy: optional(z.enum(WHEN_BUSY)),
+    whenBusy: optional(z.enum(ALL_WHEN_BUSY)),
     ...labels,
     addedAt: time.describe("ISO 8601, by the leader's clock. When it was added, or last replaced."),
     nextAt: optional(time).describe("ISO 8601, by the leader's clock. Absent if no further time matches."),

@@ -1,5 +1,5 @@
 /** The shapes of answers about the team, its conversations and the cluster. See tasks.ts. */
-import { TRANSCRIPT_EVENT_TYPES } from "@triad/protocol";
+import { ALL_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, optional, time, whole } from "./parts.ts";
 import { candidateScore, confidence, requirements, routeReason, taskStatus } from "./tasks.ts";
@@ -8,7 +8,7 @@ export const transcriptEvent = z.object({
   seq: whole.describe("From 1, without gaps."),
   prev: z.string().describe("Id of the previous event. Empty for the first."),
   id: z.string().describe("SHA-256 of the event's canonical bytes, which include the previous event's id."),
-  type: z.enum(TRANSCRIPT_EVENT_TYPES),
+  type: z.enum(ALL_EVENT_TYPES),
   at: whole.describe("Milliseconds since the epoch, by the leader's clock."),
   task: z.string(),
   step: whole.describe("For `step`: the step's number. Otherwise 0."),
