@@ -834,5 +834,6 @@ export interface Kept {
     TaskEventName: [PassedIn<import("@released/833c77cc/protocol/api-types").ReleasedTaskEventName, import("@triad/protocol").TaskEventName>, Nothing<Lacks<import("@released/833c77cc/protocol/api-types").ReleasedTaskEventName, import("@triad/protocol").TaskEventName>>];
     TaskStatus: [PassedIn<import("@released/833c77cc/protocol/api-types").ReleasedTaskStatus, import("@triad/protocol").TaskStatus>, Nothing<Lacks<import("@released/833c77cc/protocol/api-types").ReleasedTaskStatus, import("@triad/protocol").TaskStatus>>];
     TranscriptEventType: [PassedIn<import("@released/833c77cc/protocol/enums").ReleasedTranscriptEventType, import("@triad/protocol").TranscriptEventType>, Nothing<Lacks<import("@released/833c77cc/protocol/enums").ReleasedTranscriptEventType, import("@triad/protocol").TranscriptEventType>>];
+    WhenBusy: [PassedIn<import("@released/833c77cc/protocol/enums").ReleasedWhenBusy, import("@triad/protocol").WhenBusy>, Nothing<Lacks<import("@released/833c77cc/protocol/enums").ReleasedWhenBusy, import("@triad/protocol").WhenBusy>>];
   };
 }

@@ -644,5 +644,6 @@ export interface Kept {
     TaskEventName: [PassedIn<import("@released/b9559bf/protocol/answers").ReleasedTaskEventName, import("@triad/protocol").TaskEventName>, Nothing<Lacks<import("@released/b9559bf/protocol/answers").ReleasedTaskEventName, import("@triad/protocol").TaskEventName>>];
     TaskStatus: [PassedIn<import("@released/b9559bf/protocol/enums").ReleasedTaskStatus, import("@triad/protocol").TaskStatus>, Nothing<Lacks<import("@released/b9559bf/protocol/enums").ReleasedTaskStatus, import("@triad/protocol").TaskStatus>>];
     TranscriptEventType: [PassedIn<import("@released/b9559bf/protocol/enums").ReleasedTranscriptEventType, import("@triad/protocol").TranscriptEventType>, Nothing<Lacks<import("@released/b9559bf/protocol/enums").ReleasedTranscriptEventType, import("@triad/protocol").TranscriptEventType>>];
+    WhenBusy: [PassedIn<import("@released/b9559bf/protocol/enums").ReleasedWhenBusy, import("@triad/protocol").WhenBusy>, Nothing<Lacks<import("@released/b9559bf/protocol/enums").ReleasedWhenBusy, import("@triad/protocol").WhenBusy>>];
   };
 }
