@@ -1,25 +1,48 @@
 /** A copy of an example whose packages the workspace does not have. It lies in the checkout, like the example itself. */
-import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { RELEASES, ReleasedPrograms } from "../../test/released/programs/released-programs.ts";
 import { assert, Checks } from "./checks.ts";
 import { type Counts, runCommand } from "./part.ts";
 
-/** Installs the copy, checks the types of its project, runs `use`, and removes it. */
-export async function withExample(root: string, name: string, use: (folder: string, checks: Checks) => Promise<void>): Promise<Counts> {
+type Use = (folder: string, checks: Checks) => Promise<void>;
+
+/** Runs `use` with today's example, and with that of each release if it is a different program. */
+export async function withExample(root: string, name: string, use: Use): Promise<Counts> {
   const checks = new Checks();
+  const today = join(root, "examples", name);
+  await withCopy(root, today, `examples/${name}`, checks, use);
+  const tried = new Set([programOf(today)]);
+  for (const release of RELEASES) {
+    using programs = new ReleasedPrograms(release);
+    const example = join(programs.folder, "examples", name);
+    if (!existsSync(example) || tried.has(programOf(example))) continue;
+    tried.add(programOf(example));
+    await withCopy(root, example, `examples/${name} of ${release}`, checks, use);
+  }
+  return checks;
+}
+
+/** The names and contents of an example's code. */
+function programOf(example: string): string {
+  const files = globSync(["**/*.{ts,tsx,html}", "**/package.json"], { cwd: example, exclude: ["**/node_modules"] });
+  return JSON.stringify(files.sort().map((file) => [file, readFileSync(join(example, file), "utf8")]));
+}
+
+/** Installs a copy, checks the types of its project, runs `use`, and removes it. */
+async function withCopy(root: string, example: string, title: string, checks: Checks, use: Use): Promise<void> {
   const folder = mkdtempSync(join(root, ".examples-"));
   try {
-    cpSync(join(root, "examples", name), folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
+    cpSync(example, folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
     const [manifest] = globSync("**/package.json", { cwd: folder });
-    assert(manifest !== undefined, `examples/${name} has no package.json`);
+    assert(manifest !== undefined, `${title} has no package.json`);
     const project = join(folder, dirname(manifest));
     const run = (command: string, ...args: readonly string[]): Promise<boolean> =>
-      checks.check(`examples/${name}: ${command}`, async () => assert((await runCommand(command, args, project)) === 0, "it failed"));
-    if (!(await run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"))) return checks;
+      checks.check(`${title}: ${command}`, async () => assert((await runCommand(command, args, project)) === 0, "it failed"));
+    if (!(await run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"))) return;
     writeFileSync(join(project, "tsconfig.json"), JSON.stringify(typeSettings(join(root, "packages/triad"))));
     await run("tsc", "-b");
     await use(folder, checks);
-    return checks;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

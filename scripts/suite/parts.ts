@@ -113,10 +113,10 @@ const acceptance: Part = {
 
 const released: Part = {
   name: "released",
-  does: "only if named: upgrades from each release, and opens all stored data in ../shared/release; takes some minutes",
+  does: "only if named: upgrades from each release, runs its programs, and opens all stored data in ../shared/release; takes some minutes",
   onRequest: true,
   run: (root) => {
-    const files = ["test/integration/upgrade.test.ts", "test/integration/stored-data.test.ts", "test/released/"];
+    const files = [...["upgrade", "stored-data", "released-programs"].map((name) => `test/integration/${name}.test.ts`), "test/released/"];
     return vitest(root, ["processes", "released"], files, { TRIAD_TEST_RELEASED: "all" });
   },
 };
