@@ -31,7 +31,7 @@ const ORDER = [
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
-  ...["path", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "doors"],
+  ...["path", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "protocols"],
 ];
 
 class InOrder extends BaseSequencer {

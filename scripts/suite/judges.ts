@@ -9,7 +9,7 @@ import { assert, Checks } from "./checks.ts";
 import { BROWSER, findProgram } from "./debian-package.ts";
 import { type Counts, type Part, runCommand, withScratch } from "./part.ts";
 
-const DOORS = ["openai", "ai-sdk", "mcp", "a2a", "webhooks"];
+const PROTOCOLS = ["openai", "ai-sdk", "mcp", "a2a", "webhooks"];
 const TOKEN = "judges";
 
 const judgesFolder = (root: string): string => resolve(root, "..", "shared", "judges");
@@ -30,14 +30,15 @@ async function judgeAll(root: string, folder: string): Promise<Counts> {
   await using cluster = await TestCluster.start({ team: join(folder, "team.ts"), coordinators: 3, workers: 1, env });
   const urls = cluster.info.http;
   const checks = new Checks();
-  const judge = async (door: string, settings: NodeJS.ProcessEnv): Promise<void> => {
-    const exitCode = await runCommand(process.execPath, [join(door, "judge.mjs"), urls.join(), TOKEN], folder, {
+  const judge = async (protocol: string, settings: NodeJS.ProcessEnv): Promise<void> => {
+    const exitCode = await runCommand(process.execPath, [join(protocol, "judge.mjs"), urls.join(), TOKEN], folder, {
       CHROMIUM: findProgram(BROWSER),
       ...settings,
     });
     assert(exitCode === 0, `the judge ended with ${exitCode}`);
   };
-  for (const door of DOORS) await checks.check(door, () => judge(door, { WEBHOOK_PORT: String(port), WEBHOOK_SECRET: secret }));
+  for (const protocol of PROTOCOLS)
+    await checks.check(protocol, () => judge(protocol, { WEBHOOK_PORT: String(port), WEBHOOK_SECRET: secret }));
   await checks.check("ai-sdk, through chatHandler", async () => {
     writeFileSync(join(folder, "handler.mjs"), handlerOf(root, urls));
     const args = ["ai-sdk/own-server.mjs", "handler.mjs", String(port + 1)];

@@ -16,7 +16,7 @@ export async function startWebhooks(
 ): Promise<() => void> {
   const urls = addresses.split(",").flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
   if (urls.length === 0 && store.notices() === undefined) return () => undefined;
-  const { Webhooks } = await import("../doors/webhooks/webhooks.ts");
+  const { Webhooks } = await import("../protocols/webhooks/webhooks.ts");
   const webhooks = new Webhooks({ ...api, replica, clock, sha256, log, state: store.history }, { urls, secret });
   return () => webhooks.stop();
 }

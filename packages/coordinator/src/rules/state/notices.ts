@@ -1,5 +1,5 @@
 /**
- * Notices for other systems: what tasks wait for, and how they end. The leader sends them (doors/webhooks). They are numbered, and each address has the number
+ * Notices for other systems: what tasks wait for, and how they end. The leader sends them (protocols/webhooks). They are numbered, and each address has the number
  * of the next one that it still needs. Nothing is kept while there is no address. Tasks that agents called are not among them: their questions are told to the
  * task that was opened from outside.
  */

@@ -1,0 +1,118 @@
+/** Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded with the first request, because most clusters don't use it. */
+import { type Right, TriadError } from "@triad/protocol";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { z } from "zod";
+import { sendError } from "../error-answers.ts";
+import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
+import type { EventStreamOptions } from "../event-stream.ts";
+import type { HeldRequests } from "../held-requests.ts";
+
+export interface AdapterCall {
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+  /** Aborted when the client has gone or lost its access, or the server closes. */
+  readonly signal: AbortSignal;
+  readonly streaming: EventStreamOptions;
+}
+
+/** One protocol. */
+export interface ProtocolAdapter {
+  /** By operation id. Sends the answer itself, or returns it. */
+  readonly operations: Readonly<Record<string, (call: AdapterCall) => Promise<unknown>>>;
+  /** Sends an error in the protocol's own form. */
+  readonly sendError: (error: unknown, request: FastifyRequest, reply: FastifyReply) => void;
+}
+
+type AdapterName = "ai-sdk" | "openai" | "mcp" | "a2a" | "tasks";
+export type OpenAdapter = (name: AdapterName) => Promise<ProtocolAdapter>;
+
+interface AdapterRoute {
+  readonly adapter: AdapterName;
+  readonly method: "GET" | "POST";
+  readonly url: string;
+  readonly operationId: string;
+  readonly summary: string;
+  /** If absent, the route needs no key. */
+  readonly right?: Right;
+}
+
+const ROUTES: readonly AdapterRoute[] = [
+  {
+    ...{ adapter: "openai", method: "GET", url: "/v1/models", operationId: "listModels", right: "read" },
+    summary: "The team and its agents, in OpenAI's format for models.",
+  },
+  {
+    ...{ adapter: "openai", method: "POST", url: "/v1/chat/completions", operationId: "createChatCompletion", right: "submit" },
+    summary: "OpenAI's Chat Completions: a task whose input is the last message.",
+  },
+  {
+    ...{ adapter: "openai", method: "POST", url: "/v1/responses", operationId: "createResponse", right: "submit" },
+    summary: "OpenAI's Responses: the same, with tool calls in the answer.",
+  },
+  {
+    ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat", operationId: "sendChatMessage", right: "submit" },
+    summary: "A message of `useChat` of the AI SDK, or the answer to a question. The stream has the agent's answer.",
+  },
+  {
+    ...{ adapter: "ai-sdk", method: "GET", url: "/v1/chat/:chat/stream", operationId: "resumeChat", right: "read" },
+    summary: "The latest answer of a chat, from its beginning. 204 if the chat has none.",
+  },
+  {
+    ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat/:chat/stop", operationId: "stopChat", right: "submit" },
+    summary: "Cancel the task of a chat.",
+  },
+  {
+    ...{ adapter: "mcp", method: "POST", url: "/mcp", operationId: "callMcp", right: "submit" },
+    summary: "The team as an MCP server, with the tools `ask`, `get`, `answer` and `cancel`.",
+  },
+  {
+    ...{ adapter: "a2a", method: "GET", url: "/.well-known/agent-card.json", operationId: "getAgentCard" },
+    summary: "The team's agent card for A2A.",
+  },
+  {
+    ...{ adapter: "a2a", method: "POST", url: "/a2a", operationId: "callA2a", right: "submit" },
+    summary: "A2A 1.0 and 0.3 over JSON-RPC.",
+  },
+  {
+    ...{ adapter: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
+    summary: "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers.",
+  },
+];
+
+export function registerProtocolRoutes(
+  server: FastifyInstance,
+  openAdapter: OpenAdapter | undefined,
+  held: HeldRequests,
+  streaming: EventStreamOptions,
+): void {
+  for (const { adapter, method, url, operationId, summary, right } of ROUTES) {
+    const open = async (): Promise<ProtocolAdapter> => {
+      if (openAdapter === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
+      return openAdapter(adapter);
+    };
+    const answers = {
+      200: jsonAnswer("In the protocol's own format.", z.looseObject({})),
+      ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE"),
+    };
+    server.route({
+      ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true } },
+      schema: { tags: [adapter], operationId, summary, response: answers },
+      serializerCompiler: () => JSON.stringify,
+      errorHandler: async (error, request, reply) => {
+        const own = await open().catch(() => undefined);
+        (own?.sendError ?? sendError)(error, request, reply);
+        return reply;
+      },
+      handler: async (request, reply) => {
+        const operation = (await open()).operations[operationId];
+        if (operation === undefined) throw new Error(`the adapter ${adapter} lacks ${operationId}`);
+        const { signal, release } = held.hold(reply.raw);
+        const answer = await operation({ request, reply, signal, streaming }).finally(release);
+        if (reply.sent) return reply;
+        // Whoever is still connected can repeat the request, and gets the same task.
+        if (signal.aborted) throw new TriadError("TRIAD_NOT_READY", "This coordinator has ended the request. Repeat it at another one.");
+        return answer;
+      },
+    });
+  }
+}

@@ -1,0 +1,16 @@
+/** What the protocol adapters use of their coordinator. */
+import type { Reads } from "../api/reads/reads.ts";
+import type { Commands } from "../api/requests/commands.ts";
+import type { Sha256 } from "../ports.ts";
+import type { PartPorts } from "./parts/task-parts.ts";
+
+export interface AdapterPorts extends PartPorts {
+  readonly level: () => number;
+  readonly reads: Pick<Reads, "current" | "found">;
+  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;
+  readonly sha256: Sha256;
+  /** Whether every request must show the token or a key. */
+  readonly needsKey: boolean;
+  /** Whether the model of an MCP client may approve a tool. */
+  readonly mcpModelApproves: boolean;
+}

@@ -1,0 +1,164 @@
+/**
+ * Finds the task for a request that brings a whole chat, as most chat protocols do: a new one, in the right conversation, or one that waits for an answer.
+ *
+ * - C1: A chat continues a conversation only if its earlier task is known (earlier-task.ts), and is the newest of that conversation. Otherwise the history
+ *   becomes part of a new conversation. That costs facts, but keeps out other people's chats, and what a person has taken back.
+ * - C2: A repeated request gets the same task, at every coordinator (rules/state/requests.ts).
+ * - C3: No message is dropped. One that can't be the answer to a question any more opens a task, and agents are told system messages that have changed.
+ */
+import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
+import type { SubmitRequest } from "../../api/requests/api.ts";
+import { findsChatsByKey } from "../../rules/released/older-levels.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { answersTo } from "../parts/questions.ts";
+import { Session } from "../session/session.ts";
+import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
+import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
+import { type Earlier, earlierTask } from "./earlier-task.ts";
+import { historyOf, observed, systemMessages, wasTold } from "./history.ts";
+
+export interface ChatTask {
+  readonly task: string;
+  /** The question that the request has answered. Only what comes after its answer belongs to this request. */
+  readonly answered?: string;
+  /** The answer does not fit the question. It is asked again, with this complaint. */
+  readonly complaint?: string | undefined;
+  /** Call this if the connection breaks before the answer is complete. */
+  readonly left: () => Promise<void>;
+}
+
+/** Begins the id of each answer that came as a message of a chat. */
+const FROM_CHAT = "chat ";
+/** The id of an answer has this many digits of two digests. */
+const DIGITS = 32;
+const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
+
+/** @throws TriadError if the request is refused */
+export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promise<ChatTask> {
+  await ports.reads.current();
+  return new ChatMessage(ports, request).take();
+}
+
+class ChatMessage {
+  private readonly ports: AdapterPorts;
+  private readonly request: ChatRequest;
+  private readonly session: Session;
+  private readonly digests: ChatDigests;
+  private readonly sender: RequestSender;
+  /** The place of the agent's last message, or -1. */
+  private readonly lastAnswer: number;
+  /** The id of this message as an answer: it names the chat up to here, and then the request. */
+  private readonly answerId: { readonly ofChat: string; readonly whole: string };
+
+  constructor(ports: AdapterPorts, request: ChatRequest) {
+    const { caller, said, after, repeats, idempotencyKey } = request;
+    this.ports = ports;
+    this.request = request;
+    this.session = new Session(ports, caller);
+    this.digests = new ChatDigests(request, ports.sha256);
+    this.lastAnswer = said.findLastIndex(({ by }) => by === "assistant");
+    const byKey = this.digests.wholeByKey();
+    const digest = findsChatsByKey(ports.level()) || ports.state.request(byKey) !== undefined ? byKey : this.digests.whole();
+    const chat = this.digests.chat(said, after);
+    this.sender = { digest, chat, ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}) };
+    const ofChat = `${FROM_CHAT}${chat.slice(0, DIGITS)}`;
+    this.answerId = { ofChat, whole: `${ofChat}${digest.slice(0, DIGITS)}` };
+  }
+
+  async take(): Promise<ChatTask> {
+    const { ports, request, digests, sender, answerId } = this;
+    const { state } = ports;
+    if (request.after !== undefined) return this.follow(request.after);
+    const isRepeatedIn = (task: TaskRecord): boolean => sender.repeats === true && answersTo(state, task).includes(answerId.whole);
+    const taken = await this.takeAfter(earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer));
+    if (findsChatsByKey(ports.level())) await this.note(digests.chatByKey(request.said), taken.task);
+    return taken;
+  }
+
+  private async takeAfter(earlier: Earlier | undefined): Promise<ChatTask> {
+    if (earlier?.question === undefined) return this.open(earlier?.task);
+    const { state } = this.ports;
+    const { task, question } = earlier;
+    if (question.isOpen || this.hasAnswered(task) || gotAnswer(state, question, this.answerText())) return this.answer(task, question);
+    // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
+    const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
+    return this.open(task.phase === "ended" && !isEdit ? task : undefined);
+  }
+
+  /** The client names the response that it answers, and sends no history. */
+  private async follow({ task: id, answers }: NonNullable<ChatRequest["after"]>): Promise<ChatTask> {
+    const { state } = this.ports;
+    const { space } = this.request.caller;
+    const task = state.task(id);
+    if (task === undefined || (space !== "" && !id.endsWith(`@${space}`))) throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+    const question = questionIn(state, task);
+    if (question !== undefined && this.hasAnswered(task)) return this.answer(task, question);
+    if (question?.isOpen !== true) return this.open(task, () => historyOf(state, task));
+    // A "yes" to an earlier question must not approve this one.
+    const isOvertaken = answers !== undefined && answers < answersTo(state, task).length;
+    return isOvertaken ? { ...shownAfter(task, question), complaint: OVERTAKEN } : this.answer(task, question);
+  }
+
+  private hasAnswered(task: TaskRecord): boolean {
+    return answersTo(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
+  }
+
+  /** A person may have written several messages since the question, or the same one again after an error. */
+  private answerText(): string {
+    const texts = this.request.said.slice(this.lastAnswer + 1).flatMap(({ by, text }) => (by === "user" && text !== "" ? [text] : []));
+    return [...new Set(texts)].join("\n");
+  }
+
+  private async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
+    await this.note(this.sender.chat, task.id);
+    if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
+    const complaint = await this.session.answer(question, this.answerText(), this.answerId.whole, namesOf(this.request).user);
+    return { ...shownAfter(task, question), complaint };
+  }
+
+  private async note(digest: string, task: string): Promise<void> {
+    await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: false });
+  }
+
+  /** @param unsent what was said before the messages of the request */
+  private async open(earlier: TaskRecord | undefined, unsent: () => readonly Said[] = () => []): Promise<ChatTask> {
+    const task = (await this.continued(earlier)) ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)]));
+    return { task, left: () => this.session.left(this.sender.digest, task) };
+  }
+
+  /** Follows C1. Returns nothing if the conversation has gone on. */
+  private async continued(earlier: TaskRecord | undefined): Promise<string | undefined> {
+    const { state } = this.ports;
+    const { said } = this.request;
+    if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place) return undefined;
+    const system = systemMessages(said.slice(0, this.lastAnswer + 1));
+    const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system; // Follows C3.
+    try {
+      return await this.submit({ conversation: earlier.conversation }, [...changed, ...said.slice(this.lastAnswer + 1, -1)], earlier.id);
+    } catch (error) {
+      // Another request has continued the same chat at this moment.
+      if (error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") return undefined;
+      throw error;
+    }
+  }
+
+  private submit(where: Pick<SubmitRequest, "conversation">, history: readonly Said[], follows?: string): Promise<string> {
+    const { said, agent } = this.request;
+    const { user } = namesOf(this.request);
+    const input = said.at(-1)?.text ?? "";
+    const order = {
+      ...{ input, ...where, observations: observed(history, utf8Length(input)) },
+      ...(agent === undefined ? {} : { to: agent }),
+      ...(user === undefined ? {} : { user }),
+    };
+    return this.session.open(order, { ...this.sender, ...(follows === undefined ? {} : { follows }) });
+  }
+}
+
+/** Repeating an answer changes nothing, so nothing must be remembered about the connection. */
+const shownAfter = (task: TaskRecord, question: AskedBefore): ChatTask => ({
+  task: task.id,
+  answered: question.id,
+  left: async () => undefined,
+});

@@ -1,0 +1,133 @@
+/**
+ * Runs a call of a tool. A client with forms gets a question as a form, and repeats its call with the answer and with `requestState`. That state is only the
+ * task's id. It needs no signature, because the caller's rights and space are checked as for any other id.
+ */
+import { TriadError } from "@triad/protocol";
+import { z } from "zod";
+import { allows } from "../../api/access/guard.ts";
+import { quoted } from "../../api/http/problems.ts";
+import { findsChatsByKey } from "../../rules/released/older-levels.ts";
+import { openQuestions, type Question } from "../parts/questions.ts";
+import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
+import type { Session } from "../session/session.ts";
+import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
+import { answerInput, askInput, FOR_A_PERSON, needsPerson, refusal, taskInput, toolResult } from "./tools.ts";
+
+/** Lines about the progress, and then the result. */
+export type ToolRun = AsyncIterable<string | object> | readonly object[];
+
+interface Client {
+  readonly hasForms: boolean;
+  readonly signal: AbortSignal;
+  /** Its Idempotency-Key. */
+  readonly key: string | undefined;
+}
+
+interface Begun {
+  readonly task: string;
+  readonly complaint?: string | undefined;
+  /** Set if the call opened the task. */
+  readonly digest?: string;
+  /** `dismissed`: the person has closed the form, so it is not shown again. */
+  readonly was?: "cancelled" | "dismissed";
+}
+
+/** Most clients give up after 60 s. */
+const WAIT_MS = 45_000;
+
+const toolCall = z.object({
+  name: z.string(),
+  arguments: z.unknown().optional(),
+  requestState: z.string().optional(),
+  inputResponses: z.record(z.string(), filledForm).default({}),
+});
+
+const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: Client) => Promise<Begun>>> = {
+  async ask(session, input, { key }) {
+    const { message, agent, conversation } = readParams(askInput, input);
+    // Models fill fields that they don't need with empty texts.
+    const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}) };
+    const byKey = session.digest("mcp", order, key);
+    // A call in a conversation may be repeated with another key.
+    const isShared = Boolean(conversation) && !findsChatsByKey(session.ports.level()) && session.ports.state.request(byKey) === undefined;
+    const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
+    return { task: await session.open(order, { digest, chat: digest, ...(key === undefined ? {} : { repeats: true }) }), digest };
+  },
+  get: async (session, input) => ({ task: (await session.find(readParams(taskInput, input).task)).id }),
+  async answer(session, input, client) {
+    const { task: name, questionId, answer } = readParams(answerInput, input);
+    const task = await session.find(name);
+    // A repeated call must not answer the next question.
+    const question = openQuestions(session.ports.state, task).find(({ id }) => id === questionId);
+    if (question !== undefined && needsPerson(session, question) && answer.trim().toLowerCase() !== "no") {
+      if (showsForm(session, question, client)) return { task: task.id };
+      throw new TriadError("TRIAD_FORBIDDEN", FOR_A_PERSON);
+    }
+    return { task: task.id, complaint: question && (await session.answer(question, answer, session.digest(questionId))) };
+  },
+  async cancel(session, input) {
+    const { id } = await session.find(readParams(taskInput, input).task);
+    await session.cancel(id);
+    return { task: id, was: "cancelled" };
+  },
+};
+
+export async function beginCall(session: Session, params: unknown, client: Client): Promise<ToolRun> {
+  const { name, arguments: input, requestState, inputResponses } = readParams(toolCall, params);
+  const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
+  if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
+  try {
+    return run(
+      session,
+      await (requestState === undefined ? tool(session, input, client) : takeForm(session, requestState, inputResponses)),
+      client,
+    );
+  } catch (error) {
+    // The model sees a result, and can correct its call.
+    if (error instanceof RpcError) return [refusal(`TRIAD_BAD_REQUEST: ${error.message}`)];
+    if (error instanceof TriadError && error.status < 500) return [refusal(`${error.code}: ${error.message}`)];
+    throw error;
+  }
+}
+
+async function takeForm(session: Session, name: string, forms: Readonly<Record<string, FilledForm>>): Promise<Begun> {
+  const task = await session.find(name);
+  for (const question of openQuestions(session.ports.state, task)) {
+    const form = forms[question.id];
+    if (form === undefined) continue;
+    const value = answerIn(form, question);
+    if (value === undefined) return { task: task.id, was: "dismissed" };
+    return { task: task.id, complaint: await session.answer(question, value, session.digest(question.id)) };
+  }
+  return { task: task.id };
+}
+
+async function* run(session: Session, { task, complaint, digest, was }: Begun, client: Client): AsyncGenerator<string | object> {
+  const { signal } = client;
+  try {
+    if (was === undefined && complaint === undefined) yield* progress(session, task, signal);
+  } finally {
+    if (signal.aborted && digest !== undefined) await session.left(digest, task);
+  }
+  const standing = await session.standing(task);
+  const { question } = standing;
+  if (question !== undefined && was === undefined && showsForm(session, question, client))
+    yield { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint) } };
+  else yield toolResult(session, standing, complaint !== undefined || (standing.task.error !== null && was !== "cancelled"), complaint);
+}
+
+const showsForm = (session: Session, question: Question, { hasForms }: Client): boolean =>
+  hasForms && session.mayAnswer(question) && allows(session.caller, "read");
+
+async function* progress(session: Session, task: string, signal: AbortSignal): AsyncGenerator<string> {
+  const late = new AbortController();
+  const cancel = session.ports.clock.schedule(WAIT_MS, () => late.abort());
+  try {
+    for await (const part of session.follow(task, AbortSignal.any([signal, late.signal]))) {
+      if (part.type === "step") yield `${part.agent || "An ensemble"} works on it.`;
+      if (part.type === "call") yield `The tool ${part.tool} is called.`;
+    }
+  } finally {
+    cancel();
+  }
+}

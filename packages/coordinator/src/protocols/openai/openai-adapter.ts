@@ -1,0 +1,146 @@
+/** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
+
+import type { Part } from "@triad/protocol";
+import { isId, ROUTING_AGENT, TriadError } from "@triad/protocol";
+import type { StreamEvent } from "../../api/http/event-stream.ts";
+import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
+import { type ChatTask, takeChat } from "../chats/chats.ts";
+import { answersTo } from "../parts/questions.ts";
+import { partsOf } from "../parts/task-parts.ts";
+import { dataLine, sendEvents } from "../session/send-events.ts";
+import { type About, completion, completionChunks } from "./chat-completions.ts";
+import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
+import { type Asked, askedIn, isFields, messageIn, readBody } from "./requests.ts";
+import { Response, type ResponseEvent } from "./responses.ts";
+import { type AnswerParts, answerParts } from "./shown-answer.ts";
+
+/** Agents shown by GET /v1/models. */
+const MODELS_MAX = 1_000;
+const RESPONSE_ID = /^resp_(.+?)(?:~(\d+))?$/;
+const MS_PER_SECOND = 1_000;
+
+export function openAiAdapter(ports: AdapterPorts): ProtocolAdapter {
+  const adapter = new OpenAiAdapter(ports);
+  return {
+    operations: {
+      listModels: () => adapter.models(),
+      createChatCompletion: (call) => adapter.complete(call),
+      createResponse: (call) => adapter.respond(call),
+    },
+    sendError: sendOpenAiError,
+  };
+}
+
+class OpenAiAdapter {
+  private readonly ports: AdapterPorts;
+
+  constructor(ports: AdapterPorts) {
+    this.ports = ports;
+  }
+
+  async models(): Promise<object> {
+    await this.ports.reads.current();
+    const agents = (this.ports.state.team()?.agents ?? []).slice(0, MODELS_MAX);
+    const ids = ["triad", ...agents.filter((name) => name !== ROUTING_AGENT).map((name) => `triad/${name}`)];
+    return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
+  }
+
+  async complete(call: AdapterCall): Promise<unknown> {
+    const body = readBody(call.request.body);
+    const { messages, stream_options: options } = body;
+    if (!Array.isArray(messages)) throw unfit("messages", "a list of messages is missing");
+    const said = messages.map((message, at) => messageIn(message, `messages.${at}`));
+    const asked = askedIn(body, said, "messages");
+    const withUsage = isFields(options) && options["include_usage"] === true;
+    return this.answer(call, asked, undefined, (parts, { task }) => {
+      const about = this.about(`chatcmpl-${task}`, asked);
+      if (!asked.stream) return completion(parts, about);
+      return chunksAsEvents(completionChunks(parts, about, withUsage));
+    });
+  }
+
+  async respond(call: AdapterCall): Promise<unknown> {
+    const body = readBody(call.request.body);
+    const { input, instructions, previous_response_id: previous } = body;
+    const said = [...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []), ...messagesIn(input)];
+    const asked = askedIn(body, said, "input");
+    return this.answer(call, asked, typeof previous === "string" ? responseNamed(previous) : undefined, (parts, { task, answered }) => {
+      // A task has a response for each question, and one for its end.
+      const answers = answered === undefined ? 0 : answersTo(this.ports.state, this.ports.reads.found(task)).length;
+      const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
+      const events = new Response({ ...this.about(id, asked), previous: typeof previous === "string" ? previous : null }).events(parts);
+      return asked.stream ? numbered(events) : lastResponse(events);
+    });
+  }
+
+  private about(id: string, { model }: Asked): About {
+    return { id, model, created: Math.floor(this.ports.clock.wallMs() / MS_PER_SECOND) };
+  }
+
+  /** Answers with what `write` returns: events, or one object. */
+  private async answer(
+    call: AdapterCall,
+    { said, agent, user }: Asked,
+    after: ChatRequest["after"],
+    write: (parts: AnswerParts, task: ChatTask) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
+  ): Promise<unknown> {
+    const { request, signal } = call;
+    const { "idempotency-key": key, "x-stainless-retry-count": retries } = request.headers;
+    const task = await takeChat(this.ports, {
+      ...{ caller: request.caller, body: [request.url, request.body], said, agent, after, repeats: Number(retries ?? 0) > 0 },
+      ...{ inBody: { user }, inHeaders: namesIn(request.headers) },
+      ...(typeof key === "string" ? { idempotencyKey: key } : {}),
+    });
+    const answer = write(answerParts(this.partsOf(task, signal), task.answered), task);
+    const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
+    if (!sent) await task.left();
+    return sent;
+  }
+
+  /** An answer that does not fit is answered with the complaint, and the question again. */
+  private async *partsOf({ task, complaint }: ChatTask, signal: AbortSignal): AsyncGenerator<Part, void> {
+    for await (const part of partsOf(task, this.ports, signal)) {
+      if (complaint !== undefined && part.type === "question") yield { ...part, text: `${complaint}\n\n${part.text}` };
+      else yield part;
+    }
+  }
+}
+
+/** Ids with `~0` come from feature level 2, which does not count the answers to called agents. */
+function responseNamed(id: string): ChatRequest["after"] {
+  const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
+  if (!isId(task)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [{ path: "previous_response_id" }]);
+  return { task, answers: answers === "0" ? undefined : Number(answers ?? 0) };
+}
+
+function messagesIn(input: unknown): readonly Said[] {
+  if (typeof input === "string") return [{ by: "user", text: input }];
+  if (!Array.isArray(input)) throw unfit("input", "it must be a text or a list of messages");
+  // Clients send back the other items of earlier responses.
+  return input.flatMap((item, at) => (isFields(item) && (item["type"] ?? "message") !== "message" ? [] : [messageIn(item, `input.${at}`)]));
+}
+
+/** Chat Completions has events without names, and a last one that is no JSON. */
+async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<string, void> {
+  try {
+    for await (const chunk of chunks) yield dataLine(chunk);
+  } catch (error) {
+    if (!(error instanceof TaskFailed) && !(error instanceof TriadError)) throw error;
+    yield dataLine(error instanceof TaskFailed ? error.body : bodyOf(error));
+  }
+  yield "data: [DONE]\n\n";
+}
+
+async function* numbered(events: AsyncIterable<ResponseEvent>): AsyncGenerator<StreamEvent, void> {
+  let n = 0;
+  for await (const event of events) yield { event: event.type, data: { ...event, sequence_number: n++ } };
+}
+
+async function lastResponse(events: AsyncIterable<ResponseEvent>): Promise<object | undefined> {
+  let last: ResponseEvent | undefined;
+  for await (const event of events) last = event;
+  const isWhole = last !== undefined && /^response\.(completed|incomplete|failed)$/.test(last.type);
+  return isWhole ? (last?.["response"] as object) : undefined;
+}

@@ -1,0 +1,137 @@
+/** What every protocol adapter does with tasks for one caller. The caller's rights and space are checked here, so that no adapter has its own rules. */
+import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, ROUTING_AGENT, TriadError } from "@triad/protocol";
+import { allows, type Caller } from "../../api/access/guard.ts";
+import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
+import { quoted } from "../../api/http/problems.ts";
+import { wordOf } from "../../api/http/routes/effect-routes.ts";
+import { effectBodySchema } from "../../api/http/shapes/requests.ts";
+import { submitRefusal } from "../../api/http/submit-check.ts";
+import type { SubmitRequest } from "../../api/requests/api.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { ownerOf } from "../chats/chat-request.ts";
+import { openQuestions, type Question } from "../parts/questions.ts";
+import { partsOf } from "../parts/task-parts.ts";
+
+/** A task at this moment. */
+export interface Standing {
+  readonly task: TaskRecord;
+  /** The first of those that are open. */
+  readonly question: Question | undefined;
+  /** Only of a completed task. */
+  readonly output: string | undefined;
+}
+
+export interface ShownAgent {
+  readonly name: string;
+  readonly skills: readonly string[];
+  readonly examples: readonly string[];
+}
+
+/** Models read these lists, so they stay short. */
+const AGENTS_SHOWN = 50;
+const EXAMPLES_SHOWN = 3;
+
+export class Session {
+  readonly ports: AdapterPorts;
+  readonly caller: Caller;
+
+  constructor(ports: AdapterPorts, caller: Caller) {
+    this.ports = ports;
+    this.caller = caller;
+  }
+
+  /** Differs between callers. */
+  digest(...content: readonly unknown[]): string {
+    return this.ports.sha256(encodeCanonical([this.caller.who, this.caller.space, JSON.stringify(content)]));
+  }
+
+  /** For what names a task or a conversation, and so can't be mistaken. It stays the same with another key. */
+  sharedDigest(...content: readonly unknown[]): string {
+    return this.ports.sha256(encodeCanonical([ownerOf(this.caller), JSON.stringify(content)]));
+  }
+
+  needs(right: Right, what: string): void {
+    if (!allows(this.caller, right))
+      throw new TriadError("TRIAD_FORBIDDEN", `${what} needs the right "${right}", which ${this.caller.who} lacks.`, { right });
+  }
+
+  /** Callers of a space see only the names. */
+  agents(): readonly ShownAgent[] {
+    const { state } = this.ports;
+    if (!allows(this.caller, "read")) return [];
+    const names = (state.team()?.agents ?? []).filter((name) => name !== ROUTING_AGENT);
+    return names.slice(0, AGENTS_SHOWN).map((name) => {
+      const { capabilities = {}, examples = [] } = (this.caller.space === "" ? state.agent(name)?.manifest : undefined) ?? {};
+      return { name, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
+    });
+  }
+
+  /** Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too. */
+  async open(order: SubmitRequest, sender?: RequestSender): Promise<string> {
+    const { commands, reads } = this.ports;
+    const refusal = submitRefusal(order);
+    if (refusal !== undefined) throw refusal;
+    const from = { space: this.caller.space, ...(sender === undefined ? {} : { sender }) };
+    const { task } = await commands.submit(inSpaceOf(this.caller, order), from);
+    await reads.current();
+    return task;
+  }
+
+  /** The connection broke before the answer was complete. The next equal request gets the same task. */
+  async left(digest: string, task: string): Promise<void> {
+    await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true });
+  }
+
+  /** The task that a request names. @throws TriadError TRIAD_TASK_NOT_FOUND */
+  async find(name: string): Promise<TaskRecord> {
+    this.needs("read", "Following a task");
+    if (!isId(name)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${quoted(name)}`);
+    return (await this.ports.reads.current()).found(idOf(this.caller, name));
+  }
+
+  async standing(id: string): Promise<Standing> {
+    const { reads, state, readBody } = this.ports;
+    const task = reads.found(id);
+    const [question] = openQuestions(state, task);
+    const output = task.status === "completed" ? (task.output ?? "") : undefined;
+    return { task, question, output: typeof output === "object" ? await readBody(output) : output };
+  }
+
+  /** The parts until the task ends or waits for a person. */
+  async *follow(id: string, signal: AbortSignal): AsyncGenerator<Part, void> {
+    for await (const part of partsOf(id, this.ports, signal)) {
+      if (part.type === "waits" || part.type === "end") return;
+      yield part;
+    }
+  }
+
+  /** Who may only submit can answer what an agent asks in the chat, and nothing else, such as an approval. */
+  mayAnswer({ task, asked, member, n }: Question): boolean {
+    return allows(this.caller, "answer") || this.ports.state.effect(task, asked, member, n)?.answer?.inChat === true;
+  }
+
+  /**
+   * @param request identifies this answer, so that repeating it changes nothing
+   * @returns a complaint, if the answer does not fit. The question then stays open
+   */
+  async answer(question: Question, value: Json, request: string, by?: string): Promise<string | undefined> {
+    const { task, n, asked, member, questionId } = question;
+    if (!this.mayAnswer(question)) this.needs("answer", "Answering this question");
+    const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by }) };
+    const given = effectBodySchema.safeParse(typeof value === "string" ? { answer: value } : { done: value });
+    if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;
+    try {
+      await this.ports.commands.resolveEffect(task, place, wordOf(given.data), request, this.caller.who);
+    } catch (error) {
+      if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return error.message;
+      // Somebody else has answered. The caller sees what came of it.
+      if (!(error instanceof TriadError && error.code === "TRIAD_EFFECT_NOT_WAITING")) throw error;
+    }
+    return undefined;
+  }
+
+  async cancel(id: string): Promise<void> {
+    await this.ports.commands.cancel(id, this.caller.who);
+  }
+}

@@ -1,0 +1,21 @@
+/** Other protocols, through their official clients. All use keys of a space. `scripts/test judges` tries more, with three coordinators. */
+import { describe } from "vitest";
+import { a2aSuite } from "./protocols/a2a.ts";
+import { chatPageSuite, openAiSuite, partsSuite } from "./protocols/chats.ts";
+import { House } from "./protocols/house.ts";
+import { mcpSuite, trustedModelSuite } from "./protocols/mcp.ts";
+import { ownChatsSuite } from "./protocols/own-chats.ts";
+import { randomChatsSuite } from "./protocols/random-chats.ts";
+import { remoteCallSuite } from "./protocols/remote-calls.ts";
+
+const house = new House();
+
+describe("the parts of a task", () => partsSuite(house));
+describe("OpenAI's client", () => openAiSuite(house));
+describe("a chat page", () => chatPageSuite(house));
+describe("a chat", () => ownChatsSuite(house));
+describe("random chats of several people", () => randomChatsSuite(house));
+describe("an MCP client", () => mcpSuite(house));
+describe("an MCP client whose model may approve", () => trustedModelSuite(new House({ mcpModelApproves: true })));
+describe("an A2A client", () => a2aSuite(house));
+describe("a call of an agent elsewhere", () => remoteCallSuite(house));

@@ -1,0 +1,53 @@
+/** Agents for the tests of other protocols. None needs a model. */
+import { existsSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
+import { z } from "zod";
+
+const agent = (name: string, run: (turn: Turn) => unknown) =>
+  defineAgent({
+    ...{ name, prompt: { template: "{{input:text}}" }, retry: { attempts: 2, backoffMs: 1 } },
+    step: async (turn) => turn.finish({ output: await run(turn) }),
+  });
+
+const refund = { inputSchema: z.object({}), needsApproval: true, execute: (_input: object, _options: object) => "R-650" };
+
+export default defineTeam({
+  name: "protocols",
+  agents: [
+    agent("memory", (turn) => (JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?")),
+    // It answers everybody alike, so that its answers don't tell chats apart.
+    agent("clerk", async (turn) => (turn.input.startsWith("Close") ? `Noted: ${await turn.ask("Sure?", { inChat: true })}` : "Hello.")),
+    agent("doubter", async (turn) => `${await turn.ask("Sure?")} ${await turn.ask("Really?")}`),
+    agent("painter", async (turn) => {
+      const colour = await turn.ask("Which colour?", { choices: ["red", "blue"] });
+      const { coats } = await turn.ask("How many coats?", { schema: z.object({ coats: z.int() }) });
+      return `${colour} ${coats}`;
+    }),
+    agent("foreman", async (turn) => (await turn.call("painter", { input: turn.input })).output),
+    agent("cashier", async (turn) => {
+      turn.emit("One moment. ");
+      const paid = Promise.resolve(turn.tools({ refund }).refund.execute({ amount: 650 }, { toolCallId: "1" }));
+      return `One moment. ${await paid.catch(() => "Nothing.")}`;
+    }),
+    // Two tools need an approval, and the third does not.
+    agent("hasty", async (turn) => {
+      const tools = turn.tools({ refund, again: refund, look: { ...refund, needsApproval: false } });
+      return (await Promise.allSettled(Object.entries(tools).map(([toolCallId, tool]) => tool.execute({}, { toolCallId })))).length;
+    }),
+    // Its first attempt fails once the file exists that the input names.
+    agent("waverer", async (turn) => {
+      if (turn.attempt > 1) return "Certainly.";
+      turn.emit("Perhaps");
+      while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
+      throw new Error("wavered");
+    }),
+    agent("broken", () => Promise.reject(new Error("no paper"))),
+    agent("envoy", async (turn) => {
+      const { to, key, thenFail, ...options } = JSON.parse(turn.input);
+      const { output } = await turn.call(to, { ...options, headers: { authorization: `Bearer ${key}` } });
+      if (thenFail === true) throw new Error("too late");
+      return output;
+    }),
+  ],
+});
