@@ -1,4 +1,4 @@
-/** Starts the webhooks if addresses are set, or if the log still has notices for addresses that are not set any more. Their code is loaded only then. */
+/** Starts the webhooks if addresses are set, or if the log still has messages for addresses that are not set any more. Their code is loaded only then. */
 import { TriadError } from "@triad/protocol";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
@@ -15,7 +15,7 @@ export async function startWebhooks(
   { TRIAD_WEBHOOKS: addresses = "", TRIAD_WEBHOOK_SECRET: secret = "" }: Environment,
 ): Promise<() => void> {
   const urls = addresses.split(",").flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
-  if (urls.length === 0 && store.notices() === undefined) return () => undefined;
+  if (urls.length === 0 && store.outbox() === undefined) return () => undefined;
   const { Webhooks } = await import("../protocols/webhooks/webhooks.ts");
   const webhooks = new Webhooks({ ...api, replica, clock, sha256, log, state: store.history }, { urls, secret });
   return () => webhooks.stop();

@@ -8,7 +8,7 @@ import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { checkAnswer } from "../../src/leader/questions/answer-check.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { HistoryEntryRecord } from "../../src/rules/state/report-records.ts";
-import { DAY_MS } from "../../src/rules/state/tallies.ts";
+import { DAY_MS } from "../../src/rules/state/usage-sums.ts";
 import { fenceOf, finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 
@@ -100,7 +100,7 @@ describe("the sums of costs and errors", () => {
 
   it("lose their oldest day at the limit, and say so", async () => {
     const team = new Team();
-    team.records.set(keys.tallies, { count: limits.TALLIES_KEPT - 2 });
+    team.records.set(keys.usageCount, { count: limits.TALLIES_KEPT - 2 });
     for (const task of ["a", "b", "c"]) {
       team.at += DAY_MS;
       team.do(finished(team, team.open(task, "alice").task));

@@ -1,10 +1,10 @@
-/** The parts of webhooks: which notices the log keeps, in which order an address gets them, and how they are signed. */
+/** The parts of webhooks: which messages the log keeps, in which order an address gets them, and how they are signed. */
 import { describe, expect, it } from "vitest";
 import { AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
 import { keyOf, signedHeaders } from "../../src/protocols/webhooks/signature.ts";
 import { finished, openTask, pick, ready } from "../state/memory-state.ts";
 
-describe("notices in the log", () => {
+describe("the outbox", () => {
   it("are kept while an address needs them, and only if there is one", () => {
     const state = ready();
     const run = (task: string): void => {
@@ -12,28 +12,28 @@ describe("notices in the log", () => {
       state.one(finished(state, task), 2_100);
     };
     run("t1");
-    expect(state.tx.notices()).toBeUndefined();
+    expect(state.tx.outbox()).toBeUndefined();
     state.one({ type: "SetNoticeAddresses", addresses: ["a", "b"] }, 3_000);
     run("t2");
     run("t3");
-    expect(state.tx.notices()).toEqual({ first: 1, next: 3, addresses: { a: 1, b: 1 } });
-    expect([1, 2].map((n) => state.tx.notice(n)?.task)).toEqual(["t2", "t3"]);
+    expect(state.tx.outbox()).toEqual({ first: 1, next: 3, addresses: { a: 1, b: 1 } });
+    expect([1, 2].map((n) => state.tx.outboxMessage(n)?.task)).toEqual(["t2", "t3"]);
     state.one({ type: "NoticesSent", address: "a", next: 3 }, 4_000);
-    expect(state.tx.notice(1)?.task).toBe("t2");
+    expect(state.tx.outboxMessage(1)?.task).toBe("t2");
     expect(state.one({ type: "NoticesSent", address: "a", next: 2 }, 4_000).outcome).toBe("duplicate");
     state.one({ type: "NoticesSent", address: "b", next: 2 }, 4_000);
-    expect([state.tx.notice(1), state.tx.notice(2)?.task]).toEqual([undefined, "t3"]);
+    expect([state.tx.outboxMessage(1), state.tx.outboxMessage(2)?.task]).toEqual([undefined, "t3"]);
     // A new address begins now, and the one that is gone needs nothing any more.
     state.one({ type: "SetNoticeAddresses", addresses: ["a", "c"] }, 5_000);
-    expect(state.tx.notices()).toEqual({ first: 3, next: 3, addresses: { a: 3, c: 3 } });
+    expect(state.tx.outbox()).toEqual({ first: 3, next: 3, addresses: { a: 3, c: 3 } });
     run("t4");
     state.one({ type: "SetNoticeAddresses", addresses: [] }, 6_000);
-    expect([state.tx.notices(), state.tx.notice(3)]).toEqual([undefined, undefined]);
+    expect([state.tx.outbox(), state.tx.outboxMessage(3)]).toEqual([undefined, undefined]);
   });
 });
 
 describe("an address", () => {
-  it("gets later notices although one is refused, and that one again after a pause", async () => {
+  it("gets later messages although one is refused, and that one again after a pause", async () => {
     let nowMs = 0;
     const tries: number[] = [];
     const queue = new AddressQueue({ monotonicMs: () => nowMs }, 1, async (n) => {

@@ -1,7 +1,7 @@
-/** Keys, spaces with their limits, and the list of deeds, as the log builds them. */
+/** Keys, spaces with their limits, and the audit log, as the log builds them. */
 import { limits, MEANING_DIM, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import type { DeedRecord } from "../../src/rules/state/access-records.ts";
+import type { AuditRecord } from "../../src/rules/state/access-records.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import { lessonsOf } from "../../src/rules/state/lessons.ts";
 import { monthOf, spaceAt } from "../../src/rules/state/spaces.ts";
@@ -15,7 +15,8 @@ function inSpace(state: MemoryState, name: string, more: Partial<OpenTask> = {})
   return openTask(task, { conversation: `c-${name}@acme`, assign: [pick(state, task, 1, "alice", "w1")], ...more });
 }
 
-const deeds = (state: MemoryState, space = ""): readonly DeedRecord[] => [...state.list(keys.deedsOf(space)).values()] as DeedRecord[];
+const auditLog = (state: MemoryState, space = ""): readonly AuditRecord[] =>
+  [...state.list(keys.auditLog(space)).values()] as AuditRecord[];
 
 describe("keys", () => {
   const web = { type: "AddKey", key: "web@acme", digest: "d1", can: ["read"], lifetimeMs: 1_000, who: "owner" } as const;
@@ -121,16 +122,16 @@ it.for([
   expect(lessonsOf(state, "alice").fits).toHaveLength(lessons);
 });
 
-describe("deeds", () => {
+describe("the audit log", () => {
   it("are removed by their age alone, also from the list of their space", () => {
     const state = ready();
     const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
     add("first@acme", AT);
     add("second@beta", AT + limits.DEEDS_KEPT_MS - 1);
-    expect(deeds(state, "acme").map(({ on }) => on)).toEqual(["first@acme"]);
+    expect(auditLog(state, "acme").map(({ on }) => on)).toEqual(["first@acme"]);
     add("third@beta", AT + limits.DEEDS_KEPT_MS);
-    expect(deeds(state, "acme")).toEqual([]);
-    expect(deeds(state).map(({ on }) => on)).toEqual(["second@beta", "third@beta"]);
+    expect(auditLog(state, "acme")).toEqual([]);
+    expect(auditLog(state).map(({ on }) => on)).toEqual(["second@beta", "third@beta"]);
   });
 
   it("name who did what, without texts, and only what took effect", () => {
@@ -140,7 +141,7 @@ describe("deeds", () => {
     const cancel = { type: "EndTask", task: "t1", status: "cancelled", who: "anna@acme", assign: [] } as const;
     state.one(cancel, at + 1);
     state.one(cancel, at + 2);
-    const all = deeds(state).map(({ who, did, on }) => [who, did, on]);
+    const all = auditLog(state).map(({ who, did, on }) => [who, did, on]);
     expect(all).toEqual([
       ["owner", "RegisterTeam", expect.any(String)],
       ["anna@acme", "EndTask", "t1"],
@@ -148,16 +149,16 @@ describe("deeds", () => {
   });
 });
 
-it("a space counts only its own deeds, and they are removed with those of the cluster", () => {
+it("a space counts only its own audit records, and they are removed with those of the cluster", () => {
   const state = ready();
   const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
   for (const key of ["a@acme", "a@beta", "b@beta", "b@acme"]) add(key, AT);
-  expect(deeds(state, "acme").map(({ n, on }) => [n, on])).toEqual([
+  expect(auditLog(state, "acme").map(({ n, on }) => [n, on])).toEqual([
     [1, "a@acme"],
     [2, "b@acme"],
   ]);
   for (const key of ["c@acme", "x", "y", "z"]) add(key, AT + limits.DEEDS_KEPT_MS);
-  expect([deeds(state, "acme").map(({ n }) => n), deeds(state, "beta")]).toEqual([[3], []]);
+  expect([auditLog(state, "acme").map(({ n }) => n), auditLog(state, "beta")]).toEqual([[3], []]);
 });
 
 it("a task leaves the list of its space when its conversation is removed", () => {

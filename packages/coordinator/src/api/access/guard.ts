@@ -8,11 +8,11 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { KEY_PREFIX, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { OWNER, UNCHECKED } from "../../rules/state/deeds.ts";
+import { OWNER, UNCHECKED } from "../../rules/state/audit.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 
 export interface Caller {
-  /** Its name in the list of deeds. */
+  /** Its name in the audit log. */
   readonly who: string;
   readonly can: readonly Right[];
   /** The only space that it may use. Empty: all spaces. */

@@ -1,12 +1,12 @@
 /**
- * Sends the notices of one address, several at a time, and repeats each until it is accepted.
+ * Sends the messages of one address, several at a time, and repeats each until it is accepted.
  *
- * Q1: The log only knows up to where everything was accepted. After a change of the leader, some later notices are sent again, with the same ids.
- * Q2: An address that refuses one notice still gets the others.
+ * Q1: The log only knows up to where everything was accepted. After a change of the leader, some later messages are sent again, with the same ids.
+ * Q2: An address that refuses one message still gets the others.
  */
 import type { Clock } from "../../ports.ts";
 
-/** Requests at a time, and notices that are read ahead. */
+/** Requests at a time, and messages that are read ahead. */
 const SENDING_MAX = 8;
 const PENDING_MAX = 1_000;
 const PAUSE_MS_MIN = 2_000;
@@ -23,7 +23,7 @@ interface Pending {
 
 export class AddressQueue {
   private readonly clock: Pick<Clock, "monotonicMs">;
-  /** Resolves with whether the notice needs no further try. */
+  /** Resolves with whether the message needs no further try. */
   private readonly deliver: Delivery;
   private readonly pending = new Map<number, Pending>();
   private next: number;
@@ -34,14 +34,14 @@ export class AddressQueue {
     this.deliver = deliver;
   }
 
-  /** The first notice that is not accepted yet. */
+  /** The first message that is not accepted yet. */
   get position(): number {
     // Numbers are added in order, so the first of the map is the lowest.
     const [lowest = this.next] = this.pending.keys();
     return lowest;
   }
 
-  /** @param end the number after the last notice @param first the oldest notice that is kept */
+  /** @param end the number after the last message @param first the oldest message that is kept */
   pass(first: number, end: number): void {
     this.next = Math.max(this.next, first);
     while (this.next < end && this.pending.size < PENDING_MAX) this.pending.set(this.next++, { tries: 0, at: 0, sending: false });

@@ -1,5 +1,5 @@
 /**
- * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The notices are in the log (rules/state/notices.ts), so none
+ * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outbox is in the log (rules/state/outbox.ts), so none
  * is lost, and each is repeated until it is accepted. Its id comes from the task's event, so a receiver recognises a repetition.
  */
 import { limits, loginOf, messageOf, TriadError } from "@triad/protocol";
@@ -71,17 +71,17 @@ export class Webhooks {
       this.queues.clear();
       return;
     }
-    const notices = state.notices();
-    const known = Object.keys(notices?.addresses ?? {});
+    const outbox = state.outbox();
+    const known = Object.keys(outbox?.addresses ?? {});
     if (known.length !== this.urls.size || known.some((digest) => !this.urls.has(digest))) {
       this.write({ type: "SetNoticeAddresses", addresses: [...this.urls.keys()] });
       return;
     }
     for (const [digest, url] of this.urls) {
-      const position = notices?.addresses[digest] ?? 0;
+      const position = outbox?.addresses[digest] ?? 0;
       const queue = this.queues.get(digest) ?? new AddressQueue(clock, position, (n) => this.deliver(url, n));
       this.queues.set(digest, queue);
-      queue.pass(notices?.first ?? 0, notices?.next ?? 0);
+      queue.pass(outbox?.first ?? 0, outbox?.next ?? 0);
       if (queue.position > position) this.write({ type: "NoticesSent", address: digest, next: queue.position });
     }
   }
@@ -103,31 +103,35 @@ export class Webhooks {
     const { url, headers: login } = loginOf(new URL(address));
     const { log, clock } = this.parts;
     try {
-      const notice = await this.noticeOf(n);
+      const message = await this.messageOf(n);
       // Its task was removed, by its retention or on request.
-      if (notice === undefined) return true;
-      const headers = { "content-type": "application/json", ...login, ...signedHeaders(this.key, notice.id, clock.wallMs(), notice.body) };
+      if (message === undefined) return true;
+      const headers = {
+        "content-type": "application/json",
+        ...login,
+        ...signedHeaders(this.key, message.id, clock.wallMs(), message.body),
+      };
       const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(ANSWER_MS)]);
-      const answer = await fetch(url, { method: "POST", headers, body: notice.body, redirect: "manual", signal });
+      const answer = await fetch(url, { method: "POST", headers, body: message.body, redirect: "manual", signal });
       await answer.body?.cancel();
       if (answer.ok) return true;
-      log.warn({ to: new URL(url).host, id: notice.id, status: answer.status }, "a webhook was refused; it is repeated");
+      log.warn({ to: new URL(url).host, id: message.id, status: answer.status }, "a webhook was refused; it is repeated");
     } catch (error) {
       if (!this.stopping.signal.aborted) log.warn({ to: new URL(url).host, error: messageOf(error) }, "a webhook failed; it is repeated");
     }
     return false;
   }
 
-  private async noticeOf(n: number): Promise<{ readonly id: string; readonly body: string } | undefined> {
+  private async messageOf(n: number): Promise<{ readonly id: string; readonly body: string } | undefined> {
     const { state, reads } = this.parts;
-    const notice = state.notice(n);
-    const record = notice === undefined ? undefined : state.taskEvent(notice.task, notice.event);
-    if (notice === undefined || record === undefined || state.task(notice.task) === undefined) return undefined;
-    const { steps: _steps, awaits: _awaits, output, ...task } = await reads.task(notice.task);
-    const { data, event } = streamEvent(state, notice.task, record);
+    const message = state.outboxMessage(n);
+    const record = message === undefined ? undefined : state.taskEvent(message.task, message.event);
+    if (message === undefined || record === undefined || state.task(message.task) === undefined) return undefined;
+    const { steps: _steps, awaits: _awaits, output, ...task } = await reads.task(message.task);
+    const { data, event } = streamEvent(state, message.task, record);
     const isOver = event !== "waiting" && output !== undefined;
     const told = { ...task, ...(isOver ? { output: output.slice(0, OUTPUT_LENGTH_MAX) } : {}), event: data };
     const body = { type: `task.${event}`, timestamp: new Date(record.at).toISOString(), data: told };
-    return { id: `${notice.task}.${notice.event}`.slice(0, limits.KEY_LENGTH_MAX), body: JSON.stringify(body) };
+    return { id: `${message.task}.${message.event}`.slice(0, limits.KEY_LENGTH_MAX), body: JSON.stringify(body) };
   }
 }

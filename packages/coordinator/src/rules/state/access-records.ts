@@ -1,4 +1,4 @@
-/** Record types for keys, spaces and deeds. The other record types are in records.ts. */
+/** Record types for keys, spaces and the audit log. The other record types are in records.ts. */
 import type { Right, SpaceLimits } from "@triad/protocol";
 
 export interface AccessKeyRecord {
@@ -9,7 +9,7 @@ export interface AccessKeyRecord {
   readonly addedAt: number;
   /** Log time, or null. */
   readonly expiresAt: number | null;
-  /** Who made it, as in the list of deeds. From level 3 on. */
+  /** Who made it, as in the audit log. From level 3 on. */
   readonly madeBy?: string;
   /** The digest of the key that made it. A name would not do, because a key may be named like the owner or a person. */
   readonly maker?: string;
@@ -25,8 +25,8 @@ export interface SpaceRecord {
   readonly month: { readonly from: number; readonly usd: number };
 }
 
-export interface DeedRecord {
-  /** Its number in its list. A space counts its own deeds, so that it learns nothing about those of others. */
+export interface AuditRecord {
+  /** Its number in its list. A space counts its own records, so that it learns nothing about those of others. */
   readonly n: number;
   /** In the cluster's list: its number in the list of its space. If absent, that is `n` too. */
   readonly inSpace?: number;
@@ -38,7 +38,7 @@ export interface DeedRecord {
   readonly on: string;
 }
 
-export interface DeedsRecord {
+export interface AuditRangeRecord {
   readonly first: number;
   readonly last: number;
 }

@@ -45,7 +45,7 @@ type ByNumber = (id: string, n: number) => string;
 type ByName = (id: string, name: string) => string;
 type ByMember = (task: string, step: number, member: number) => string;
 
-const tallyOfAgent = kept((agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `);
+const usageOfAgent = kept((agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `);
 
 export const keys = {
   meta: "meta",
@@ -75,23 +75,23 @@ export const keys = {
   accessKeys: "access/",
   space: (name: string): string => `space/${name}`,
   spaces: "space/",
-  /** The numbers of the first and the last deed, and the deeds of a space. The space "" has all. */
-  deeds: "deeds",
-  deed: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
-  /** The number of the last deed in the list of a space. */
-  lastDeed: (space: string): string => `deeds/${space}`,
-  deedsOf: (space: string): string => `deed/${space}/`,
+  /** The numbers of the first and the last record of the audit log, and the records of a space. The space "" has all. */
+  auditRange: "deeds",
+  auditRecord: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
+  /** The number of the last record in the audit log of a space. */
+  auditRangeOf: (space: string): string => `deeds/${space}`,
+  auditLog: (space: string): string => `deed/${space}/`,
   history: "history",
   historyEntry: (n: number): string => `happened/${padded(n)}`,
   historyEntries: "happened/",
-  tallies: "tallies",
+  usageCount: "tallies",
   /** Without a second slash, so that all of them can be listed together. */
-  tally: (day: number, space: string, agent: string, model: string): string =>
-    `${tallyOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
-  allTallies: "tally/",
+  usage: (day: number, space: string, agent: string, model: string): string =>
+    `${usageOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
+  allUsage: "tally/",
   /** Absent if nobody is to be notified. */
-  notices: "notices",
-  notice: (n: number): string => `notice/${padded(n)}`,
+  outbox: "notices",
+  outboxMessage: (n: number): string => `notice/${padded(n)}`,
   schedule: (id: string): string => `schedule/${id}`,
   schedules: "schedule/",
   idempotency: (key: string): string => `key/${key}`,

@@ -17,7 +17,7 @@ export interface HistoryRecord {
   readonly seen?: NoteCluster;
 }
 
-export interface TallyRecord extends UsageSums {
+export interface UsageRecord extends UsageSums {
   /** Days since the epoch, in UTC. */
   readonly day: number;
   readonly space: string;
@@ -26,10 +26,10 @@ export interface TallyRecord extends UsageSums {
   readonly model: string;
 }
 
-export interface TalliesRecord {
+export interface UsageCountRecord {
   readonly count: number;
-  /** The latest day of which a tally was removed. */
+  /** The latest day of which a sum was removed. */
   readonly removedDay?: number;
 }
 
-export type ReportRecords = HistoryEntryRecord | HistoryRecord | TallyRecord | TalliesRecord;
+export type ReportRecords = HistoryEntryRecord | HistoryRecord | UsageRecord | UsageCountRecord;

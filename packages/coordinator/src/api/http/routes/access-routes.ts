@@ -122,6 +122,6 @@ function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, ke
       querystring: deedFilterSchema,
       response: { 200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })), ...errorAnswers() },
     },
-    handler: async ({ caller, query }) => ({ deeds: [...(await access.deeds(caller, query.before))] }),
+    handler: async ({ caller, query }) => ({ deeds: [...(await access.auditLog(caller, query.before))] }),
   });
 }

@@ -1,4 +1,4 @@
-/** The shapes of keys, spaces and deeds. See tasks.ts. */
+/** The shapes of keys, spaces and the audit log. See tasks.ts. */
 import { isId, isSpace, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE, tokenRule } from "../request-rules.ts";

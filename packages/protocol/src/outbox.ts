@@ -1,4 +1,4 @@
-/** Commands about notices for other systems (webhooks). */
+/** Commands about the outbox of the webhooks. */
 import { z } from "zod";
 import { WEBHOOKS_MAX } from "./limits.ts";
 import { list, type Shape, text, whole } from "./schema-parts.ts";
@@ -11,5 +11,5 @@ export const setNoticeAddresses = z.object({ type: z.literal("SetNoticeAddresses
 export interface SetNoticeAddresses extends Shape<typeof setNoticeAddresses> {}
 
 export const noticesSent = z.object({ type: z.literal("NoticesSent"), address: digest, next: whole });
-/** An address has accepted all notices before `next`. */
+/** An address has accepted all messages before `next`. */
 export interface NoticesSent extends Shape<typeof noticesSent> {}

@@ -7,7 +7,7 @@ import type { Application } from "./application.ts";
 import { journalOf } from "./journal.ts";
 import { keys } from "./keys.ts";
 import type { EffectRecord, Member } from "./records.ts";
-import type { TalliesRecord, TallyRecord } from "./report-records.ts";
+import type { UsageCountRecord, UsageRecord } from "./report-records.ts";
 import type { Transaction } from "./transaction.ts";
 
 export const DAY_MS = 86_400_000;
@@ -30,42 +30,42 @@ export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
 }
 
 /** As for its task, what a step reports counts only if it has no recorded calls with a cost. */
-export function tallyStep(app: Application, member: Member, command: StepFinished): void {
+export function addUsageOfStep(app: Application, member: Member, command: StepFinished): void {
   const { usage } = command;
   const isOwn = usage.costUsd + usage.tokensIn + usage.tokensOut > 0 && journalOf(app.tx, command).usage === undefined;
-  tally(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
+  addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
 }
 
-export function tallyFailure(app: Application, member: Member, task: string): void {
-  tally(app, task, member, "", { ...NO_SUMS, failedAttempts: 1 });
+export function addUsageOfFailure(app: Application, member: Member, task: string): void {
+  addUsage(app, task, member, "", { ...NO_SUMS, failedAttempts: 1 });
 }
 
-export function tallyCall(app: Application, member: Member, effect: EffectRecord, { task, usage, outcome }: EffectDone): void {
+export function addUsageOfCall(app: Application, member: Member, effect: EffectRecord, { task, usage, outcome }: EffectDone): void {
   const model = effectKind(effect).work === "model" ? modelName(effect.input) : undefined;
   if (model === undefined && usage === undefined) return;
   const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: outcome.kind === "threw" ? 1 : 0 };
-  tally(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
+  addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
 }
 
-function tally({ tx, at, rehearsal }: Application, task: string, member: Member, model: string, sums: UsageSums): void {
+function addUsage({ tx, at, rehearsal }: Application, task: string, member: Member, model: string, sums: UsageSums): void {
   if (rehearsal) return;
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
   const agent = member.agent ?? "";
-  const key = keys.tally(day, space, agent, model);
-  const before = tx.get(key) as TallyRecord | undefined;
+  const key = keys.usage(day, space, agent, model);
+  const before = tx.get(key) as UsageRecord | undefined;
   if (before === undefined) makeRoom(tx);
   tx.put(key, summed(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
 }
 
 function makeRoom(tx: Transaction): void {
-  const { count = 0 } = (tx.get(keys.tallies) as TalliesRecord | undefined) ?? {};
+  const { count = 0 } = (tx.get(keys.usageCount) as UsageCountRecord | undefined) ?? {};
   if (count < limits.TALLIES_KEPT) {
-    tx.put(keys.tallies, { count: count + 1 });
+    tx.put(keys.usageCount, { count: count + 1 });
     return;
   }
-  for (const [key, oldest] of tx.first(keys.allTallies, 1)) {
+  for (const [key, oldest] of tx.first(keys.allUsage, 1)) {
     tx.remove(key);
-    tx.put(keys.tallies, { count, removedDay: (oldest as TallyRecord).day });
+    tx.put(keys.usageCount, { count, removedDay: (oldest as UsageRecord).day });
   }
 }
