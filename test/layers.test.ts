@@ -23,7 +23,7 @@ function upward(file: string, source: string, order: readonly string[]): readonl
 }
 
 describe.each([
-  { heading: "Rooms of a coordinator", folder: "packages/coordinator/src", glob: "*/**/*.ts" }, // the files directly in src/ serve all rooms
+  { heading: "Folders of a coordinator", folder: "packages/coordinator/src", glob: "*/**/*.ts" }, // the files directly in src/ serve all folders
   { heading: "Layers of a worker", folder: "packages/agent-worker/src/services" },
   { heading: "Measurements", folder: "bench", glob: "*/**/*.ts" }, // the files directly in bench/ may import from any folder
   { heading: "Folders", folder: "research", page: "research/README.md" },

@@ -2,7 +2,7 @@
  * Publishes what the leader has committed: the end of the log and the routing decisions. Everything from one iteration of the event loop leaves in one
  * message of each kind, together with the resulting dispatches, because each write to a socket wakes the bus.
  */
-import type { DecisionsPublished, Pick } from "@triad/protocol";
+import type { Assignment, DecisionsPublished } from "@triad/protocol";
 import type { Clock, Messenger } from "../ports.ts";
 import type { StateEvent } from "../rules/state/application.ts";
 
@@ -47,7 +47,7 @@ export class CommitPublisher {
   }
 }
 
-function decisionOf(pick: Pick, fence: number) {
+function decisionOf(pick: Assignment, fence: number) {
   const { task, step, member, agent, worker, routing } = pick;
   return { task, step, member, agent, worker, fence, score: routing.score, runnerUp: routing.runnerUp, reason: routing.reason };
 }

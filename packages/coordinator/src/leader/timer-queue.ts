@@ -1,7 +1,7 @@
 /**
- * Times at which the leader looks at a task again, for deadlines, retries and the like. A new leader rebuilds them from Φ.
+ * Times at which the leader looks at a task again, for deadlines, retries and the like. A new leader rebuilds them from the state.
  *
- * A binary heap. A due timer is checked against Φ, so a timer need not be removed when its task changes.
+ * A binary heap. A due timer is checked against the state, so a timer need not be removed when its task changes.
  */
 
 export interface Timer {

@@ -1,4 +1,4 @@
-/** The leader writes its settings to Φ with one entry. Settings that it was not given stay as they are. */
+/** The leader writes its settings to the state with one entry. Settings that it was not given stay as they are. */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { finished, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";

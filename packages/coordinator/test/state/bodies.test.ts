@@ -1,4 +1,4 @@
-/** References to stored outputs in Φ: counted per record, released by retention, and never a copy of the text. */
+/** References to stored outputs in the state: counted per record, released by retention, and never a copy of the text. */
 import type { BodyRef } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,5 @@
 /** Tasks that a step calls: opened together with the effect, answered in the entry in which they end, and cancelled with their caller. */
-import type { CallOrder, EffectIntended, Pick, StepFailed } from "@triad/protocol";
+import type { Assignment, CallOrder, EffectIntended, StepFailed } from "@triad/protocol";
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { awaitedTasks } from "../../src/api/views/called-tasks.ts";
@@ -12,13 +12,19 @@ function begun(more: Parameters<typeof openTask>[1] = {}): MemoryState {
   return state;
 }
 
-function calls(state: MemoryState, n: number, order: Partial<CallOrder> = {}, caller = "t", assign: readonly Pick[] = []): EffectIntended {
+function calls(
+  state: MemoryState,
+  n: number,
+  order: Partial<CallOrder> = {},
+  caller = "t",
+  assign: readonly Assignment[] = [],
+): EffectIntended {
   const call = { task: `${caller}-${n}`, conversation: `of-${caller}-${n}`, input: `part ${n}`, to: "bob", facts: {}, ...order };
   const place = { task: caller, step: 1, member: 0, fence: fenceOf(state, caller) };
   return { type: "EffectIntended", ...place, n, name: "call", inputDigest: `x${n}`, onDoubt: "sameKey", call, assign };
 }
 
-const take = (state: MemoryState, task: string, agent = "bob"): Pick => pick(state, task, 1, agent, "w2");
+const take = (state: MemoryState, task: string, agent = "bob"): Assignment => pick(state, task, 1, agent, "w2");
 const waits = (state: MemoryState, task = "t") =>
   ({ type: "StepWaits", task, step: 1, member: 0, fence: fenceOf(state, task), assign: [] }) as const;
 const member = (state: MemoryState, task = "t") => state.tx.task(task)?.step?.members[0];

@@ -176,7 +176,7 @@ function checkCommand(before: Now, command: Command, result: CommandResult, afte
   }
 }
 
-/** Checks what must always hold in Φ. */
+/** Checks what must always hold in the state. */
 function checkState({ task, member, effects }: Now, state: MemoryState): void {
   const journal = task?.step == null ? undefined : state.tx.journal(TASK, task.step.n, 0);
   const outcomes = [...effects.values()].flatMap(({ outcome }) => (outcome === null ? [] : [outcome]));

@@ -2,7 +2,7 @@
  * Commands with extreme values that the codec still accepts: names of inherited properties, numbers that overflow or underflow, invalid text. Most
  * fit the current state, so that long histories are possible.
  */
-import { type Command, type Pick, ROUTING_DIM, type TeamManifest } from "@triad/protocol";
+import { type Assignment, type Command, ROUTING_DIM, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
 import { digestOf } from "../../src/rules/state/registry.ts";
 import { type MemoryState, manifest, registerWorker, sha256 } from "./memory-state.ts";
@@ -22,8 +22,8 @@ const vector = (length: number) => of(0, 127, 128, 255).map((byte) => new Uint8A
 const error = fc.record({ code: text, message: text });
 
 /** Picks for the open steps of this state, valid and invalid. */
-function picks(state: MemoryState): fc.Arbitrary<Pick[]> {
-  const one = fc.record({ task, worker: of("w1", "w2", "w3"), requires, agent: fc.nat(9), ahead: of(0, 0, 1) }).map((wish): Pick => {
+function picks(state: MemoryState): fc.Arbitrary<Assignment[]> {
+  const one = fc.record({ task, worker: of("w1", "w2", "w3"), requires, agent: fc.nat(9), ahead: of(0, 0, 1) }).map((wish): Assignment => {
     const step = state.tx.task(wish.task)?.step;
     const waiting = step?.members.find((member) => member.state === "waiting");
     const agents = state.tx.team()?.agents ?? ["alice"];

@@ -22,7 +22,7 @@ const newcomer = (n: number, replaces?: string) => ({
   ...(replaces === undefined ? {} : { replaces }),
 });
 
-/** Passes the record through an entry, as Φ receives it. */
+/** Passes the record through an entry, as the state receives it. */
 function applied(before: MembersRecord, move: MemberMove): MembersRecord {
   const { record, change } = changeOf(before, move);
   const { type, data } = encodeConfChange(change);

@@ -1,4 +1,4 @@
-/** Random histories of Φ, and what must hold after every command. Uses node:assert, so that both vitest and the mutant runner can run them. */
+/** Random histories of the state, and what must hold after every command. Uses node:assert, so that both vitest and the mutant runner can run them. */
 import assert from "node:assert/strict";
 import type { BodyRef, Command, Facts, FactsDelta, Json, Strategy, TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
@@ -143,7 +143,7 @@ function commandOf(state: MemoryState, { kind, a, b, c }: Move): Command {
 const valuesOf = (facts: Facts): FactsDelta => Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
 
 /**
- * The facts that a worker derives from the events it receives. They must equal the facts of Φ, because later dispatches do not repeat them
+ * The facts that a worker derives from the events it receives. They must equal the facts of the state, because later dispatches do not repeat them
  * (dispatcher.ts).
  */
 function foldOf(events: readonly TranscriptEvent[]): FactsDelta {

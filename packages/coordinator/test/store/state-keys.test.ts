@@ -1,5 +1,5 @@
 /**
- * Keys with any characters that users put into names, in a real lmdb file: each is found again unchanged, in Φ's order, and only under its own
+ * Keys with any characters that users put into names, in a real lmdb file: each is found again unchanged, in the state's order, and only under its own
  * prefix.
  */
 import { mkdtempSync, rmSync } from "node:fs";

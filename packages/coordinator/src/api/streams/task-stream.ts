@@ -1,5 +1,5 @@
 /**
- * The events of one task for one listener: the committed ones from Φ, in order, after the last one that the listener has seen, and the live ones
+ * The events of one task for one listener: the committed ones from the state, in order, after the last one that the listener has seen, and the live ones
  * (`started`, `delta`) of each step. A live event is held until the assignment with its fence is applied here. It is dropped if that fence is void, or if the
  * listener has already seen the end of the step. A quick step may end before its live events arrive, so they still count until then.
  */

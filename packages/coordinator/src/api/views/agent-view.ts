@@ -1,4 +1,4 @@
-/** Converts agents and routing decisions from records of Φ to answers of the API. Pure functions. */
+/** Converts agents and routing decisions from records of the state to answers of the API. Pure functions. */
 import type { AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Lists a step's effects and its failed attempts for display. They come from the journal, which Φ keeps as long as the task. Only whole texts are
+ * Lists a step's effects and its failed attempts for display. They come from the journal, which the state keeps as long as the task. Only whole texts are
  * read from the body store.
  */
 import {

@@ -1,5 +1,5 @@
 /**
- * What this coordinator knows about the cluster: the last status of every other coordinator, and the workers and tasks in its own Φ.
+ * What this coordinator knows about the cluster: the last status of every other coordinator, and the workers and tasks in its own state.
  * It never asks the leader, so it also answers while there is none. It also compares state hashes: a coordinator whose hash is not the majority's
  * must stop.
  */

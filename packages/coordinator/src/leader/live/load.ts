@@ -1,5 +1,5 @@
-/** The load that the router sees: assignments in Φ, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
-import type { Pick } from "@triad/protocol";
+/** The load that the router sees: assignments in the state, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
+import type { Assignment } from "@triad/protocol";
 import type { LiveIndex } from "./live-index.ts";
 import { StepCounts } from "./step-counts.ts";
 import type { WaitingQueue } from "./waiting-queue.ts";
@@ -8,7 +8,7 @@ export class Load {
   private readonly index: LiveIndex;
   private readonly waiting: WaitingQueue;
   /** Picks of entries in flight by task, at most one for a member of a step. */
-  private readonly picked = new Map<string, readonly Pick[]>();
+  private readonly picked = new Map<string, readonly Assignment[]>();
   private readonly counts = new StepCounts();
 
   constructor(index: LiveIndex, waiting: WaitingQueue) {
@@ -16,7 +16,7 @@ export class Load {
     this.waiting = waiting;
   }
 
-  add(picks: readonly Pick[]): void {
+  add(picks: readonly Assignment[]): void {
     for (const pick of picks) {
       this.remove(this.picksOf(pick.task).filter(({ step, member }) => step === pick.step && member === pick.member));
       this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
@@ -25,7 +25,7 @@ export class Load {
   }
 
   /** Call this when the picks' entry was applied or can no longer be. */
-  remove(picks: readonly Pick[]): void {
+  remove(picks: readonly Assignment[]): void {
     for (const pick of picks) {
       const all = this.picksOf(pick.task);
       if (!all.includes(pick)) continue;
@@ -35,7 +35,7 @@ export class Load {
     }
   }
 
-  private picksOf(task: string): readonly Pick[] {
+  private picksOf(task: string): readonly Assignment[] {
     return this.picked.get(task) ?? [];
   }
 
@@ -48,7 +48,7 @@ export class Load {
     return this.picksOf(task).some((pick) => pick.step === step && pick.member === member);
   }
 
-  stepsOf(agent: string, extra: readonly Pick[]): number {
+  stepsOf(agent: string, extra: readonly Assignment[]): number {
     return this.index.stepsOf(agent) + this.counts.ofAgent(agent) + count(extra, (pick) => pick.agent === agent);
   }
 
@@ -57,17 +57,17 @@ export class Load {
     return this.waiting.aheadOf(task, agent, placeFree);
   }
 
-  stepsIn(agent: string, worker: string, extra: readonly Pick[]): number {
-    const there = (pick: Pick): boolean => pick.agent === agent && pick.worker === worker;
+  stepsIn(agent: string, worker: string, extra: readonly Assignment[]): number {
+    const there = (pick: Assignment): boolean => pick.agent === agent && pick.worker === worker;
     return this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there);
   }
 
-  stepsOfWorker(worker: string, extra: readonly Pick[]): number {
+  stepsOfWorker(worker: string, extra: readonly Assignment[]): number {
     return this.index.heldBy(worker).size + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);
   }
 }
 
-function count(picks: readonly Pick[], matches: (pick: Pick) => boolean): number {
+function count(picks: readonly Assignment[], matches: (pick: Assignment) => boolean): number {
   let found = 0;
   for (const pick of picks) if (matches(pick)) found++;
   return found;

@@ -5,7 +5,7 @@
  * starts.
  * C2: A voter is removed only if a majority of the remaining voters is up, unless `force` is set. The last voter is never removed.
  * C3: A leader that is to leave transfers its leadership first.
- * C4: A change in progress is recorded in Φ, so that a new leader can complete it.
+ * C4: A change in progress is recorded in the state, so that a new leader can complete it.
  * C5: A change is confirmed only after a later entry is committed too. A majority then has on disk that the change is committed. The removed
  * coordinator may be switched off, and the others can elect a leader without it.
  */

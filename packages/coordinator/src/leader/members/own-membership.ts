@@ -2,7 +2,7 @@
  * Manages this coordinator's own membership. A learner asks to become a voter. A coordinator that is behind asks who the members are. A removed one
  * reports that it was removed.
  *
- * O1: It asks to become a voter only once it has applied everything committed and holds every large output that Φ refers to. From then on the others
+ * O1: It asks to become a voter only once it has applied everything committed and holds every large output that the state refers to. From then on the others
  * rely on it.
  * O2: A removed coordinator keeps running until the leader confirms the removal. The others may need its vote until then to learn that the change is
  * committed.
@@ -70,7 +70,7 @@ export class OwnMembership {
     else await this.tellAddress();
   }
 
-  /** Reports this coordinator's address to the leader if Φ has another one. */
+  /** Reports this coordinator's address to the leader if the state has another one. */
   private async tellAddress(): Promise<void> {
     const { directory, replica, self: id, node, http } = this.ports;
     const { own } = directory;

@@ -1,5 +1,5 @@
 /**
- * Encodes the keys of Φ for lmdb as plain UTF-8, which sorts like Φ. lmdb's own encoding does not escape control characters in long keys and decodes
+ * Encodes the keys of the state for lmdb as plain UTF-8, which sorts like the state. lmdb's own encoding does not escape control characters in long keys and decodes
  * them as something else. Users choose the names of facts and idempotency keys, so these may contain any character.
  */
 

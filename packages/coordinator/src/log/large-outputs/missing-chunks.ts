@@ -1,5 +1,5 @@
 /**
- * Fetches every chunk that Φ refers to onto this disk. A coordinator must have them before it becomes a voter, because voters count as holders of
+ * Fetches every chunk that the state refers to onto this disk. A coordinator must have them before it becomes a voter, because voters count as holders of
  * chunks.
  * A chunk that no coordinator has is retried VAIN_MAX times and then given up. It must not keep this coordinator from voting forever.
  */

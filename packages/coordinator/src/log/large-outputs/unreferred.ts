@@ -1,5 +1,5 @@
 /**
- * Tracks chunks on this coordinator that Φ does not refer to, and decides which are old enough to remove.
+ * Tracks chunks on this coordinator that the state does not refer to, and decides which are old enough to remove.
  *
  * An upload is durable before its reference is proposed. A chunk without a reference may therefore belong to an entry that is still on its way into
  * the log.

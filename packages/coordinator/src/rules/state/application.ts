@@ -1,8 +1,8 @@
 /**
  * The context in which one command is applied: the transaction, log time, the command's number, and the resulting events. Events inform the leader
- * and listeners; they are not needed to rebuild Φ.
+ * and listeners; they are not needed to rebuild the state.
  */
-import { type CommandResult, type EndStatus, limits, type Pick, type Refusal, type TranscriptEvent } from "@triad/protocol";
+import { type Assignment, type CommandResult, type EndStatus, limits, type Refusal, type TranscriptEvent } from "@triad/protocol";
 import { appendEvent } from "../transcript/transcript.ts";
 import { type MaybeStored, releaseBody, retainBody } from "./bodies.ts";
 import { keys } from "./keys.ts";
@@ -14,7 +14,7 @@ import type { Transaction } from "./transaction.ts";
 export type Sha256 = (bytes: Uint8Array) => string;
 
 export type StateEvent =
-  | { readonly kind: "routed"; readonly pick: Pick; readonly fence: number; readonly attempt: number; readonly start: number }
+  | { readonly kind: "routed"; readonly pick: Assignment; readonly fence: number; readonly attempt: number; readonly start: number }
   /** `task` is only set if the step now waits for others. */
   | { readonly kind: "voided"; readonly task?: string; readonly worker: string; readonly fence: number }
   | { readonly kind: "waiting"; readonly task: string }
@@ -47,7 +47,7 @@ export class Application {
   readonly tx: Transaction;
   /** The command's log time, in milliseconds since the epoch. */
   readonly at: number;
-  /** The command's Φ.seq. */
+  /** The command's number in the log. */
   readonly seq: number;
   readonly sha256: Sha256;
   readonly events: StateEvent[] = [];
@@ -105,7 +105,7 @@ export class Application {
   }
 
   /** Records a numbered event for clients. Returns the task with its new event count. */
-  tell(task: TaskRecord, event: Partial<TaskEventRecord> & Pick1<TaskEventRecord, "event">): TaskRecord {
+  tell(task: TaskRecord, event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">): TaskRecord {
     if (this.rehearsal) return task;
     const n = task.events + 1;
     const record: TaskEventRecord = {
@@ -125,8 +125,6 @@ export class Application {
     return { ...task, events: n };
   }
 }
-
-type Pick1<T, K extends keyof T> = { readonly [P in K]: T[P] };
 
 export const ok: CommandResult = { outcome: "ok" };
 

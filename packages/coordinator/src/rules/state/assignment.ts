@@ -1,5 +1,5 @@
 /** Assigns steps to workers, and takes assignments away. Fences are created only here. */
-import { limits, type Pick, type Requirements, type TaskError } from "@triad/protocol";
+import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "./records.ts";
 
@@ -49,7 +49,7 @@ function holds(worker: WorkerRecord | undefined, token: number): boolean {
  * Assigns the leader's picks to the waiting members of the task's open step. A pick that no longer fits is skipped: one for another step, a worker
  * whose token is void, or an agent other than the one the member is reserved for. The member keeps waiting, and the leader assigns it again.
  */
-export function assignPicks(app: Application, task: TaskRecord, picks: readonly Pick[]): TaskRecord {
+export function assignPicks(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskRecord {
   let current = task;
   for (const pick of picks) {
     if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
@@ -64,7 +64,7 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
   return current;
 }
 
-function assignOne(app: Application, task: TaskRecord, member: Member, pick: Pick): TaskRecord {
+function assignOne(app: Application, task: TaskRecord, member: Member, pick: Assignment): TaskRecord {
   const fence = app.nextFence();
   const assigned: Member = {
     ...member,

@@ -6,10 +6,10 @@
  * E2: The entry that commits the answers also opens the step that joins them. That step is routed, retried and continued like any other.
  */
 import {
+  type Assignment,
   aggregationOf,
   type Joiner,
   type NextMove,
-  type Pick,
   type Strategy,
   type TaskError,
   type Usage,
@@ -46,7 +46,7 @@ export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean
  * Checks whether the members' results so far decide the step. `closing` decides with the results at hand. Stores the task in both cases. Returns
  * whether the step was decided.
  */
-export function settleEnsemble(app: Application, task: TaskRecord, picks: readonly Pick[], closing: boolean): boolean {
+export function settleEnsemble(app: Application, task: TaskRecord, picks: readonly Assignment[], closing: boolean): boolean {
   const { step, strategy } = task;
   if (step === null || strategy.kind !== "ensemble") throw new Error(`task ${task.id} has no open ensemble step`);
   const open = { ...task, step };
@@ -75,7 +75,7 @@ function settleVote(
   task: OpenTask,
   strategy: Ensemble,
   answers: readonly Answer[],
-  picks: readonly Pick[],
+  picks: readonly Assignment[],
   closing: boolean,
 ): Outcome {
   const { step } = task;
@@ -118,7 +118,14 @@ interface Voted {
   readonly missing: readonly number[];
 }
 
-function commitVote(app: Application, task: OpenTask, voted: Voted, picks: readonly Pick[], closing: boolean, verdict: Verdict): void {
+function commitVote(
+  app: Application,
+  task: OpenTask,
+  voted: Voted,
+  picks: readonly Assignment[],
+  closing: boolean,
+  verdict: Verdict,
+): void {
   const { winner, agreeing, answers, vote, facts, missing } = voted;
   const { output } = winner.partial;
   const members = task.step.members.map((member): StepMember => {
@@ -173,7 +180,7 @@ function settleJoin(
   task: OpenTask,
   by: Joiner,
   answers: readonly Answer[],
-  picks: readonly Pick[],
+  picks: readonly Assignment[],
   closing: boolean,
 ): Outcome {
   const { step, strategy } = task;
@@ -217,7 +224,7 @@ function settleJoin(
   return "decided";
 }
 
-function failEnsemble(app: Application, task: TaskRecord, step: OpenStep, picks: readonly Pick[]): void {
+function failEnsemble(app: Application, task: TaskRecord, step: OpenStep, picks: readonly Assignment[]): void {
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failed = step.members.find((member) => member.error !== null);

@@ -1,9 +1,9 @@
 /**
- * A map of keys of Φ that also finds all keys under a prefix without scanning the whole map. Keys are grouped by their text up to the second slash
+ * A map of keys of the state that also finds all keys under a prefix without scanning the whole map. Keys are grouped by their text up to the second slash
  * (`fact/<conversation>/`), or up to the first if there is only one (`worker/`). Every prefix used for listing is such a group or lies within one.
  *
  * Most maps are never searched by prefix, so keys are grouped only when that first happens, and later keys at the next search. Keys are never
- * deleted: a record removed from Φ is stored as a special value.
+ * deleted: a record removed from the state is stored as a special value.
  */
 
 function groupOf(key: string): string {

@@ -1,5 +1,5 @@
 /**
- * The keys of all records of Φ. They are defined in one place, so that each prefix belongs to one kind. Numbers are padded, so that key order is
+ * The keys of all records of the state. They are defined in one place, so that each prefix belongs to one kind. Numbers are padded, so that key order is
  * numeric order.
  */
 
@@ -143,7 +143,7 @@ export const keys = {
 } as const;
 
 /**
- * The key order of Φ: by code point, like UTF-8 bytes, so that store, cache and transaction list records in the same order. (Comparing strings
+ * The key order of the state: by code point, like UTF-8 bytes, so that store, cache and transaction list records in the same order. (Comparing strings
  * directly would put surrogate pairs before U+E000.)
  */
 export function compareKeys(a: string, b: string): number {

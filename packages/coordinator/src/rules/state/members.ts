@@ -1,5 +1,5 @@
 /**
- * The cluster's members: one record of Φ. The entry of each change contains the whole new record. Without a record, the members are those given when
+ * The cluster's members: one record of the state. The entry of each change contains the whole new record. Without a record, the members are those given when
  * the coordinators were started.
  *
  * M1: A Raft id is used only once. The record contains the next one.

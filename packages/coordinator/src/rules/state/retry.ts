@@ -1,5 +1,5 @@
 /** Continues a failed task from the step in which it failed. What the step had done is recorded and not repeated. */
-import { type CommandResult, limits, type Pick, type RetryTask, type TaskStatus } from "@triad/protocol";
+import { type Assignment, type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
@@ -41,7 +41,7 @@ function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
 }
 
 /** Opens an ended task again, at the step in which it ended. Returns its status. */
-export function reopen(app: Application, task: TaskRecord, picks: readonly Pick[]): TaskStatus {
+export function reopen(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskStatus {
   const { failedStep } = task;
   if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
   const open: TaskRecord = {

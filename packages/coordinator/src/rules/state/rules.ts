@@ -1,5 +1,5 @@
 /**
- * The rules of a feature level: how a log entry changes Φ, and when a checkpoint is due. The rules here belong to the newest level and may still
+ * The rules of a feature level: how a log entry changes the state, and when a checkpoint is due. The rules here belong to the newest level and may still
  * change. Those of released levels are frozen in `released/`.
  */
 import type { Command, CommandResult } from "@triad/protocol";

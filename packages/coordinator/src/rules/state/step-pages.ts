@@ -1,6 +1,6 @@
 /**
  * Stores the committed steps of a task in pages, each step as a list without field names. A step's output and facts are stored once, in its event of the
- * transcript, which is kept at least as long as the task. So a step adds one record to Φ. Steps from before feature level 2 keep their own records.
+ * transcript, which is kept at least as long as the task. So a step adds one record to the state. Steps from before feature level 2 keep their own records.
  */
 import type { TranscriptEvent } from "@triad/protocol";
 import { keys } from "./keys.ts";

@@ -1,5 +1,5 @@
 /**
- * A view of Φ for one command or one entry. Reads see the state below and the writes made here. Writes stay here until the caller takes them. The
+ * A view of the state for one command or one entry. Reads see the state below and the writes made here. Writes stay here until the caller takes them. The
  * leader plans on a transaction that it discards. The underlying reader may be a cache, lmdb or a map in a test; all give the same answers at the
  * same applied index.
  */
