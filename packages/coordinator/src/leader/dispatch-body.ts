@@ -1,0 +1,86 @@
+/** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
+import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
+import { answersToJoin } from "../rules/state/joined-answer.ts";
+import { journalFor } from "../rules/state/journal.ts";
+import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
+import type { Budget, Member, TaskRecord } from "../rules/state/records.ts";
+import type { StateReader } from "../rules/state/state-reader.ts";
+import { contextFor } from "./dispatched-context.ts";
+import { endOfView } from "./end-of-view.ts";
+import { factsByAge } from "./facts-by-age.ts";
+import { choiceOf } from "./router/doubt.ts";
+
+export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
+
+/** For a worker that has nothing of the conversation. */
+export function wholeTranscript(tx: StateReader, { conversation, sees, facts }: PinnedView): SentTranscript {
+  return { since: 0, facts: factsByAge(tx, facts()), events: lastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX) };
+}
+
+/** Undefined if the task has no such open step any more. @param transcriptOf may leave out what the worker has already */
+export function dispatchOf(
+  tx: StateReader,
+  id: string,
+  k: number,
+  transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) => wholeTranscript(tx, view),
+): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
+  const task = tx.task(id);
+  const member = task?.step?.members[k];
+  const input = tx.input(id);
+  if (task?.step == null || member === undefined || input === undefined) return undefined;
+  const { fence, attempt, start, alone } = member;
+  const [step, agent] = [task.step.n, member.agent ?? ""];
+  const view = viewOf(tx, task, k);
+  const { conversation } = view;
+  const { effects, openEffects, undos } = journalFor(tx, id, step, member);
+  const body: DispatchBody = {
+    input: input.input,
+    requires: member.requires,
+    ...transcriptOf(member, view),
+    ...endOfView(tx, view),
+    ...contextFor(tx, {
+      agent,
+      transcript: () => lastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
+    }),
+    ...(task.user === undefined ? {} : { user: task.user }),
+    ...(task.parent === undefined ? {} : { called: true as const }),
+    ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
+    ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
+    ...(task.budget === undefined ? {} : { budgetLeftUsd: budgetLeft(task.budget, task.step?.members.length ?? 1) }),
+    ensemble: task.strategy.kind === "ensemble",
+    ...(effects.length === 0 ? {} : { effects }),
+    ...(openEffects.length === 0 ? {} : { openEffects }),
+    level: tx.level(),
+    ...(task.undoing === undefined ? {} : { undoes: true as const }),
+    ...(undos === undefined ? {} : { undos }),
+    ...joinsOf(tx, task),
+    ...choiceOf(member.routing),
+  };
+  return { head: { fence, task: id, step, member: k, attempt, start, alone, conversation: conversation.id, agent }, body };
+}
+
+/** For a step that joins answers: the agents that gave them. The texts are in the transcript. */
+function joinsOf(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins"> {
+  const { strategy } = task;
+  if (task.step?.joins !== true || strategy.kind !== "ensemble") return {};
+  return { joins: { aggregate: strategy.aggregate, agents: answersToJoin({ tx }, task).map(({ agent }) => agent) } };
+}
+
+/** The members of a step run at the same time and can't see each other's spending, so each gets an equal share. */
+function budgetLeft({ limitUsd, spentUsd }: Budget, members: number): number {
+  return Math.max(0, limitUsd - spentUsd) / members;
+}
+
+/** The last events of a conversation, oldest first, limited in number and bytes. */
+export function lastEvents(tx: StateReader, conversation: string, total: number, eventsMax: number): readonly TranscriptEvent[] {
+  const events: TranscriptEvent[] = [];
+  let bytes = 0;
+  for (let seq = total; seq > 0 && events.length < eventsMax; seq--) {
+    const event = tx.event(conversation, seq);
+    if (event === undefined) break;
+    bytes += eventBytes(event);
+    if (bytes > limits.DISPATCH_TRANSCRIPT_BYTES_MAX && events.length > 0) break;
+    events.push(event);
+  }
+  return events.reverse();
+}

@@ -1,0 +1,29 @@
+/** What the passing of time does to an open task: it starts, expires, tries a step again, or ends a sleep or a question. */
+import type { Command } from "@triad/protocol";
+import { asked } from "../rules/state/journal.ts";
+import type { TaskRecord } from "../rules/state/records.ts";
+import type { StateReader } from "../rules/state/state-reader.ts";
+
+/** The log times at which something of the task is due, except for its deadline. */
+export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
+  const times = task.startAt === undefined ? [] : [task.startAt];
+  if (task.step === null) return times;
+  for (const { state, retryAt } of task.step.members) if (state === "waiting" && retryAt > 0) times.push(retryAt);
+  for (const { effect } of asked(tx, task.id, task.step)) if (effect.until !== undefined) times.push(effect.until);
+  return times;
+}
+
+/** The commands that are due at this log time. A step whose next attempt is due needs none: it only has to be assigned. */
+export function dueCommands(tx: StateReader, { id: task, deadlineAt, startAt, step }: TaskRecord, at: number): readonly Command[] {
+  if (deadlineAt !== null && deadlineAt <= at) {
+    const error = { code: "TRIAD_DEADLINE", message: "the deadline passed before the task ended" };
+    return [{ type: "EndTask", task, status: "expired", error, assign: [] }];
+  }
+  if (startAt !== undefined && startAt <= at) return [{ type: "StartTask", task, assign: [] }];
+  if (step === null) return [];
+  return asked(tx, task, step).flatMap(({ member: { member }, effect: { n, until } }): readonly Command[] =>
+    until === undefined || until > at
+      ? []
+      : [{ type: "EffectResolved", task, n, member, verdict: { kind: "late" }, request: `late ${step.n} ${n} ${until}`, assign: [] }],
+  );
+}
