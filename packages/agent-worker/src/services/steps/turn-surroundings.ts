@@ -2,6 +2,8 @@
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../../define.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../../turn.ts";
+import type { JournalPorts } from "../effects/effect-call.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { Model } from "../model.ts";
 import type { EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
@@ -20,6 +22,8 @@ export interface TurnSurroundings {
   readonly turnAtModel?: TurnAtModel;
   /** Pauses before a model is asked again. Default: a timer. */
   readonly sleep?: Sleep;
+  /** Makes the journal of a step. Tests set it, for their stand-ins. */
+  readonly journalOf?: (ports: JournalPorts) => EffectJournal;
   /** Version of the team's code. */
   readonly version?: string;
 }
