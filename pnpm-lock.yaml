@@ -294,6 +294,9 @@ importers:
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
+      '@triad/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
       '@triad/protocol':
         specifier: workspace:*
         version: link:../protocol

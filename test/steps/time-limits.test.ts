@@ -21,7 +21,7 @@ test.each(["nothing else happens", "the worker is lost", "the cluster ends the s
     if (what === "the cluster ends the sleep first") setTimeout(() => expect(cluster.passTime()).toBe(true), 50);
     expect([await cluster.settle("t"), cluster.task("t").output, done]).toEqual([true, "late", ["late"]]);
     // The log has the sleep's end where the code was told.
-    const seqs = cluster.state.tx.effects("t", 1, 0).flatMap(({ name, seq }) => (seq === undefined ? [] : [[name, seq] as const]));
+    const seqs = cluster.state.effects("t", 1, 0).flatMap(({ name, seq }) => (seq === undefined ? [] : [[name, seq] as const]));
     expect(seqs.toSorted(([, a], [, b]) => a - b).map(([name]) => name)).toEqual(["soon", "sleep", "then"]);
     expect(await cluster.replay("t")).toBe("late");
   },

@@ -50,7 +50,7 @@ describe("a charge whose answer is lost", () => {
   ] as const)("%s is undone once the service answers, and a retry uses a new key", async (_how, answers) => {
     const { cluster, charges } = await charging(answers);
     expect([cluster.task("t").status, charges.size]).toEqual(["failed", 0]);
-    expect([await retry(cluster), charges.size, cluster.state.tx.effect("t", 1, 0, 1)?.round]).toEqual([true, 0, 1]);
+    expect([await retry(cluster), charges.size, cluster.state.effect("t", 1, 0, 1)?.round]).toEqual([true, 0, 1]);
   });
 
   test("for good is left to a person", async () => {
@@ -133,7 +133,7 @@ test("a person is asked if the agent of an earlier step has left the team", asyn
       ? turn.handoff({ to: "cashier", output: await hold(turn, new Set(), "room") })
       : turn.finish({ output: await turn.ask("Pay?") });
   const cluster = await ran(step, ONCE, ["rooms", "cashier"]);
-  cluster.state.records.delete(keys.agent("rooms"));
+  cluster.remove(keys.agent("rooms"));
   cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
   expect(asked(cluster)).toEqual([expect.stringMatching(/"rooms" is no longer in the team.*"hold" \(effect 1\)/)]);
 });

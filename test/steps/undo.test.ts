@@ -1,5 +1,5 @@
 /** When work is undone, and what a retry then does: it makes again what was undone, wherever that was, and nothing else. */
-import type { OpenTask } from "@triad/protocol";
+import type { TaskRequest } from "@triad/coordinator/memory";
 import { describe, expect, test } from "vitest";
 import type { Turn } from "../../packages/agent-worker/src/index.ts";
 import { openTask } from "../../packages/coordinator/test/state/memory-state.ts";
@@ -42,7 +42,7 @@ describe("a task that waits for a person", () => {
     await turn.effect("book", {}, () => void booked.push(turn.task), { undo: () => void booked.splice(booked.indexOf(turn.task), 1) });
     return turn.finish({ output: (await turn.call("guide", { input: "a room" })).output });
   });
-  const asking = async (more: Partial<OpenTask> = {}): Promise<SmallCluster> => {
+  const asking = async (more: Partial<TaskRequest> = {}): Promise<SmallCluster> => {
     const cluster = new SmallCluster(team);
     cluster.open("t", "Rome", { conversation: "chat", ...more });
     await cluster.settle("t");
@@ -50,7 +50,7 @@ describe("a task that waits for a person", () => {
   };
 
   test("undoes its work at its deadline", async () => {
-    expect([(await asking({ deadlineAt: 60_000 })).task("t").status, booked]).toEqual(["expired", []]);
+    expect([(await asking({ deadlineMs: 60_000 })).task("t").status, booked]).toEqual(["expired", []]);
   });
 
   test("undoes its work when a newer task interrupts it", async () => {
@@ -64,7 +64,7 @@ describe("a task that waits for a person", () => {
 
   test("gets the next message of its conversation as the answer to a called agent's question", async () => {
     const cluster = await asking();
-    expect(cluster.say("chat", "room 12")).toMatchObject({ outcome: "ok", task: "t" });
+    expect(cluster.say("chat", "room 12")).toBe("t");
     expect([await cluster.settle("t"), cluster.task("t").output, booked.splice(0)]).toEqual([true, "room 12", ["t"]]);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Tests for agents: runs one step of a team in this process, with the worker's own code but without a cluster.
+ * Tests for agents: runs one step or a whole conversation in this process, with the code of a cluster but without its processes.
  *
  * ```ts
  * import { runStep } from "@triad/agent-worker/testing";
@@ -15,14 +15,17 @@ import { TriadError } from "@triad/protocol";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamDefinition } from "./define.ts";
 import { labelOf } from "./services/model.ts";
-import { runStepWith, type TrialModels } from "./testing/run-step.ts";
+import { Conversation } from "./testing/conversation.ts";
+import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";
+import { runStepWith } from "./testing/run-step.ts";
 import type { StepGiven, StepRun } from "./testing/step-run.ts";
+import type { TestAdapters } from "./testing/test-models.ts";
 
 /** Model objects are used as they are. A model's name is refused, because it would call an endpoint that no test has set up. */
-const MODELS: TrialModels = {
+const ADAPTERS: TestAdapters = {
   of: async ({ name, modelObject }, other = modelObject) => {
     if (typeof other === "object") return (await import("./adapters/models/ai-sdk-model.ts")).objectModel(labelOf(other), other);
-    throw new TriadError("TRIAD_MODEL_UNKNOWN", `agent "${name}" calls a model; pass \`model\` to runStep`);
+    throw new TriadError("TRIAD_MODEL_UNKNOWN", `agent "${name}" calls a model; pass \`model\` to runStep or testConversation`);
   },
   real: async (agent, other, answersFile) => {
     const { TeamModels } = await import("./adapters/models/team-models.ts");
@@ -31,11 +34,27 @@ const MODELS: TrialModels = {
   sdk: LAZY_SDK,
 };
 
-/** Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the result. */
+/**
+ * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the result.
+ * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has a wrong name
+ */
 export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
-  return runStepWith(MODELS, team, agent, given);
+  return runStepWith(ADAPTERS, team, agent, given);
 }
 
+/**
+ * Begins a conversation with the whole team.
+ * ```ts
+ * const chat = testConversation(team, { model: [{ calls: [{ name: "refund", input: { order: 7 } }] }, "It is refunded."] });
+ * const asked = await chat.say("Refund order 7.");
+ * const reply = await chat.answer("yes");
+ * ```
+ */
+export function testConversation(team: TeamDefinition, given: ConversationGiven = {}): TestConversation {
+  return new Conversation(ADAPTERS, team, given);
+}
+
+export type { AgentRequest, ConversationGiven, MessageOptions, Reply, TestConversation } from "./testing/conversation-types.ts";
 /**
  * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run the test once with
  * `TRIAD_RECORD=1`. The agent's own model then answers.
@@ -44,4 +63,15 @@ export function runStep(team: TeamDefinition, agent: string, given: StepGiven): 
  * ```
  */
 export { recordedAnswers } from "./testing/recorded-answers.ts";
-export type { EffectRun, EffectStandIn, SaidBefore, ScriptedModel, StepGiven, StepRun } from "./testing/step-run.ts";
+export type {
+  EffectRun,
+  EffectStandIn,
+  ModelScript,
+  SaidBefore,
+  ScriptedAnswer,
+  ScriptedModel,
+  StandIns,
+  StepGiven,
+  StepRun,
+  ToolRun,
+} from "./testing/step-run.ts";

@@ -143,7 +143,7 @@ test("turn.sleep with a time that differs at each start sleeps only once", async
     return turn.finish({ output: "awake" });
   });
   expect(await starts.start()).toMatchObject({ kind: "waits" });
-  starts.journal.resolve({ value: "" });
+  starts.journal.wake();
   expect(await starts.start()).toMatchObject({ output: "awake" });
 });
 

@@ -1,6 +1,7 @@
+import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { defineAgent, defineTeam, type TeamDefinition, type Turn } from "../src/index.ts";
-import { runStep } from "../src/testing.ts";
+import { runStep, type StepRun } from "../src/testing.ts";
 
 function teamOf(step: (turn: Turn) => unknown, more: Partial<Parameters<typeof defineAgent>[0]> = {}): TeamDefinition {
   return defineTeam({
@@ -186,4 +187,76 @@ test("runStep returns the stack of an error, and fails for a hand-off that a clu
     return `${run.outcome} ${run.error?.code}`;
   });
   expect(await Promise.all(codes)).toEqual(["failed TRIAD_HANDOFF_UNKNOWN_AGENT", "failed TRIAD_HANDOFF_NO_CANDIDATE"]);
+});
+
+describe("runStep with the rules of a cluster", () => {
+  const shipping = (question: string): TeamDefinition =>
+    teamOf(async (turn) => {
+      const receipt = await turn.effect("charge", {}, (key) => key);
+      return turn.finish({ output: `${receipt === "" ? "unpaid" : "paid"}, ${await turn.ask(question, { choices: ["yes", "no"] })}` });
+    });
+
+  test.each([
+    ["the same code", "Ship order 7?", (run: StepRun) => run],
+    ["a reworded question", "Shall I ship order 7?", (run: StepRun) => run],
+    ["a run that was stored as JSON", "Ship order 7?", (run: StepRun) => JSON.parse(JSON.stringify(run)) as StepRun],
+  ])("gives an answer to the question that an earlier run left open, with %s", async (_what, question, kept) => {
+    const first = await runStep(shipping("Ship order 7?"), "clerk", { input: "7" });
+    const unanswered = await runStep(shipping("Ship order 7?"), "clerk", { input: "7", after: kept(first) });
+    expect([unanswered.outcome, unanswered.question]).toEqual(["waiting", "Ship order 7?"]);
+    const answered = await runStep(shipping(question), "clerk", { input: "7", after: kept(unanswered), answers: ["yes"] });
+    expect(answered).toMatchObject({ output: "paid, yes", effects: [{ name: "charge", key: undefined }] });
+  });
+
+  test("keeps asking about a call in doubt in a later run, and does not make it again", async () => {
+    let charges = 0;
+    const lost = (): Promise<string> => Promise.reject(new DOMException(`no answer ${++charges}`, "TimeoutError"));
+    const team = teamOf(async (turn) => turn.finish({ output: await turn.effect("charge", {}, lost, { onDoubt: "ask" }) }));
+    const first = await runStep(team, "clerk", { input: "x" });
+    expect(first.question).toContain('"charge"');
+    expect([(await runStep(team, "clerk", { input: "x", after: first, answers: ["paid"] })).output, charges]).toEqual(["paid", 1]);
+  });
+
+  test("passes a large result on to a later run, and undoes nothing after a failure", async () => {
+    const done: string[] = [];
+    const team = teamOf(
+      async (turn) => {
+        const text = await turn.effect("read", {}, () => `${done.push("read")}`.repeat(500_000), { undo: () => done.push("undo") });
+        if (turn.attempt === 1) await turn.effect("send", {}, () => Promise.reject(new Error("busy")));
+        return turn.finish({ output: text.length });
+      },
+      { retry: { attempts: 1 } },
+    );
+    const after = await runStep(team, "clerk", { input: "x" });
+    expect([(await runStep(team, "clerk", { input: "x", after, attempt: 2 })).output, done]).toEqual(["500000", ["read"]]);
+  });
+
+  test("ends sleeps in the order of their times, and moves the step's clock", async () => {
+    const team = teamOf(async (turn) => {
+      const began = turn.now();
+      const first = await Promise.race([turn.sleep("2d").then(() => "long"), turn.sleep("1h").then(() => "short")]);
+      for (let i = 0; i < 3; i++) await turn.sleep(new Date(turn.now() + 3_600_000));
+      return turn.finish({ output: `${first} ${Math.round((turn.now() - began) / 3_600_000)}` });
+    });
+    expect((await runStep(team, "clerk", { input: "x" })).output).toBe("short 4");
+  });
+
+  test("shows each warning of the step once", async () => {
+    const team = teamOf(async (turn) => {
+      turn.log.info("all is well");
+      turn.log.warn("the stock is low");
+      return turn.finish({ output: await turn.ask("Go on?") });
+    });
+    expect((await runStep(team, "clerk", { input: "x", answers: ["yes"] })).warnings).toEqual(["the stock is low"]);
+  });
+});
+
+test("triad/testing loads nothing of the network or the disk of a cluster", () => {
+  const program = `
+    import { registerHooks } from "node:module";
+    registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) });
+    await import(${JSON.stringify(new URL("../../triad/src/testing.ts", import.meta.url))});`;
+  const names = execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).split("\n");
+  expect(names).toContain("@triad/coordinator/memory");
+  expect(names.filter((name) => /^(?:@nats-io|lmdb|fastify|@fastify|piscina|ai$)/.test(name))).toEqual([]);
 });

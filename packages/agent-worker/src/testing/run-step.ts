@@ -1,317 +1,160 @@
 /**
- * Runs one step with the worker's own runner, including its time limit and its checks of the result. An in-memory journal
- * (trial-journal.ts) and a complete transcript replace the cluster.
+ * Runs one attempt of a step on a cluster in memory. The cluster is put where the test says, and is stopped when the attempt has ended.
  *
- * - If the step asked a person, it starts again with the answer, as on a cluster. Recorded effects are not called again.
+ * - If the step asked a person, it is replayed with the answer. Recorded effects are not called again.
  * - A step that called something runs once more from its records (second-run.ts).
  */
-import { type ErrorCode, type JournalEntry, type Json, TriadError } from "@triad/protocol";
-import { resize } from "@triad/protocol/meaning";
-import pino from "pino";
-import { countTokens, unsettled } from "../core/index.ts";
-import type { AgentDefinition, TeamDefinition } from "../define.ts";
+import { journalAfter, placeStep } from "@triad/coordinator/memory";
+import { type Dispatch, type ErrorCode, type JournalEntry, limits, type NegotiationManifest } from "@triad/protocol";
+import { resolveAlpha } from "@triad/protocol/negotiation";
+import type { TeamDefinition } from "../define.ts";
 import { drawnSoFar } from "../services/effects/randomness.ts";
 import { valueToText } from "../services/effects/stored-value.ts";
 import { type StepBegin, watchTransientValues } from "../services/effects/transient-values.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../services/model.ts";
-import type { Clock, EffectRecorder, SdkPorts, StepOutcome } from "../services/ports.ts";
-import { ConversationMemory } from "../services/steps/conversation-memory.ts";
-import { StepRunner } from "../services/steps/step-runner.ts";
-import { sha256 } from "../sha256.ts";
-import { builtInVector } from "../text-vectors.ts";
-import type { AnyModel, Turn } from "../turn.ts";
-import { modelOfAnswers, type RecordedAnswers } from "./recorded-answers.ts";
-import { ClosedJournal, differenceOf } from "./second-run.ts";
-import type { EffectRun, ScriptedModel, StepGiven, StepRun } from "./step-run.ts";
-import { dispatchOf, type TrialTranscript, transcriptOf } from "./trial-dispatch.ts";
-import { TrialJournal } from "./trial-journal.ts";
+import type { StepOutcome } from "../services/ports.ts";
+import { givenStep } from "./given-transcript.ts";
+import type { MemoryCluster } from "./memory-cluster.ts";
+import { differenceOf, replayed } from "./second-run.ts";
+import type { StepGiven, StepRun } from "./step-run.ts";
+import { questionText, TestCluster } from "./test-cluster.ts";
+import type { TestAdapters } from "./test-models.ts";
 
-/** A version for each team object, because a test may continue with an edited team. */
-const versions = new WeakMap<TeamDefinition, string>();
-let versionsMade = 0;
-
-function versionOf(team: TeamDefinition): string {
-  const version = versions.get(team) ?? String(++versionsMade).padStart(4, "0");
-  versions.set(team, version);
-  return version;
-}
-
-const CLOCK: Clock = {
-  monotonicMs: () => performance.now(),
-  schedule: (ms, run) => {
-    const timer = setTimeout(run, ms);
-    return () => clearTimeout(timer);
-  },
-  random: () => 0.5,
-};
-
-/** What one start did. */
-interface Seen {
-  readonly prompts: string[];
-  readonly modelRequests: ModelRequest[];
-  readonly effects: EffectRun[];
-  readonly deltas: string[];
-}
-
-/** Models for steps whose test provides no answers. */
-export interface TrialModels {
-  /** Any model, even one behind an endpoint. Used only while answers are recorded. */
-  real(agent: AgentDefinition, other: AnyModel | undefined, answersFile: string): Promise<Model>;
-  of(agent: AgentDefinition, other?: AnyModel): Promise<Model>;
-  readonly sdk: SdkPorts;
+/** The latest start of the step. */
+interface Last {
+  readonly dispatch: Dispatch;
+  readonly begin: StepBegin;
+  outcome: StepOutcome;
 }
 
 /** See testing.ts. */
-export async function runStepWith(models: TrialModels, team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
+export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
+  if (!team.agents.some(({ name }) => name === agent))
+    return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)) };
   watchTransientValues();
-  const { after, answers = [], attempt = 1 } = given;
-  const said = transcriptOf(given, sha256);
-  const modelOf = scriptOf(given.model, models);
-  const journal = new TrialJournal({ effects: after?.journal ?? [], openEffects: after?.openEffects ?? [] }, given.calls);
-  const left = [...answers];
-  const surroundingsOf = (effects: EffectRecorder, seen: Seen) => ({
-    ...surroundings(said, effects, { ...models, of: modelOf }, seen),
-    version: versionOf(team),
-  });
-  const start = (
-    fence: number,
-    seen: Seen,
-    effects: EffectRecorder,
-    known: readonly JournalEntry[] = journal.effects,
-  ): { readonly outcome: Promise<StepOutcome>; readonly stop: () => void } => {
-    const { promise, resolve } = Promise.withResolvers<StepOutcome>();
-    const runner = new StepRunner(watched(team, given, seen), CLOCK, surroundingsOf(effects, seen), {
-      started: () => undefined,
-      ended: (_fence, outcome) => resolve(outcome),
-    });
-    runner.run(dispatchOf(team.negotiation, agent, given, said, { fence, effects: known, openEffects: journal.openEffects }));
-    return { outcome: promise, stop: () => resolve({ kind: "aborted", serviceMs: 0 }) };
+  const attempt = new Attempt(adapters, team, given);
+  const { cluster, standIns, starts, warnings } = attempt.test;
+  placeStep(cluster.leader, givenStep(agent, given));
+  const { dispatch, begin, outcome } = await attempt.run();
+  const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
+  const { prompts, modelRequests, effects: called, deltas } = starts.at(-1) ?? NOTHING;
+  const { warning, unused } = standIns;
+  // The real call has been made, so the author must learn of it even if the test passes.
+  if (warning !== undefined) process.emitWarning(`runStep: ${warning}`, { code: "TRIAD_STAND_IN_UNKNOWN" });
+  const run: StepRun = {
+    ...{ ...NOTHING, prompts, modelRequests, effects: called, deltas, toolCalls: starts.flatMap(({ toolCalls }) => toolCalls) },
+    ...{ warnings: [...warnings, ...(warning === undefined ? [] : [warning])], unusedStandIns: unused },
+    ...{ journal: effects.map((entry) => withWholeText(cluster, entry)), openEffects },
+    ...endOf(checkedHandoff(team, outcome), attempt.question),
   };
-  for (let fence = 1; ; fence++) {
-    const begin = { atMs: Date.now(), drawn: drawnSoFar() };
-    const seen: Seen = nothingSeen();
-    journal.begin(fence, attempt);
-    const outcome = await start(fence, seen, journal).outcome;
-    if (outcome.kind === "failed") journal.failed(outcome.again ?? []);
-    if (outcome.kind === "waits") journal.waits(outcome.asks ?? []);
-    const { question } = journal;
-    if (outcome.kind === "again" || (outcome.kind === "waits" && journal.hasNews)) continue;
-    if (outcome.kind === "aborted" || outcome.kind === "waits") {
+  if (given.secondRun === false || effects.length === 0) return run;
+  // A call that has ended this attempt is made again only in the next one.
+  const second = await replayed(cluster, { ...dispatch, effects: effects.map(({ again: _, ...entry }) => entry), openEffects });
+  const problem = typeof second === "string" ? second : differenceOf(outcome, second, begin);
+  return problem === undefined ? run : { ...run, ...endOf(failure("TRIAD_EFFECT_MISMATCH", problem)) };
+}
+
+class Attempt {
+  readonly test: TestCluster;
+  private readonly given: StepGiven;
+  private last: Last | undefined;
+  private isOver = false;
+
+  constructor(adapters: TestAdapters, team: TeamDefinition, given: StepGiven) {
+    this.given = given;
+    this.test = new TestCluster(adapters, team, given, {
+      isAlone: true,
+      declared: { negotiation: withoutStatistics(team.negotiation) },
+      dispatched: (dispatch) => (this.isOver ? undefined : this.dispatched(dispatch)),
+      ended: (dispatch, outcome) => this.ended(dispatch, outcome),
+    });
+  }
+
+  get question(): string | undefined {
+    const asked = this.test.cluster.leader.waiting().find(({ isSleep }) => !isSleep);
+    return asked && questionText(asked);
+  }
+
+  async run(): Promise<Last> {
+    const { cluster } = this.test;
+    const { leader } = cluster;
+    const answers = [...(this.given.answers ?? [])];
+    for (leader.assign(); ; ) {
+      await cluster.quiet();
+      const waiting = this.isOver ? [] : leader.waiting();
+      const asked = waiting.find(({ isSleep }) => !isSleep);
       // Answers are given before time passes.
-      if (journal.isAsked && left.length > 0) {
-        journal.resolve({ value: valueToText(left.shift(), "answer") });
-        continue;
-      }
-      if (journal.isAsleep) {
-        journal.wake();
-        continue;
-      }
+      if (asked !== undefined && answers.length > 0) leader.resolve(asked, { kind: "done", value: valueToText(answers.shift(), "answer") });
+      else if (!waiting.some(({ isSleep }) => isSleep) || !leader.skip()) break;
     }
-    const run = resultOf(checkedHandoff(team, outcome), seen, journal, question);
-    if (given.secondRun === false || journal.effects.length === 0) return run;
-    const problem = await secondRun(journal, outcome, begin, (effects) =>
-      start(fence + 1, nothingSeen(), effects, journal.effects.map(unsettled)),
+    if (this.last === undefined) throw new Error("the step has not started");
+    return this.last;
+  }
+
+  /** A test names the skills and the answers to join, without the router and the ensemble that they come from. */
+  private dispatched(sent: Dispatch): Dispatch {
+    const { requires = {}, joins } = this.given;
+    const joined = joins === undefined ? {} : { joins: { aggregate: joins.aggregate, agents: Object.keys(joins.answers) } };
+    // A test's texts may be longer than any that a cluster keeps in its events, so their size is no reason to leave one out.
+    const events = this.test.cluster.events(
+      sent.conversation,
+      Math.max(1, sent.eventsTotal - limits.DISPATCH_EVENTS_MAX + 1),
+      sent.eventsTotal,
     );
-    return problem === undefined
-      ? run
-      : { ...run, outcome: "failed", error: { code: "TRIAD_EFFECT_MISMATCH", message: problem, terminal: true } };
+    const dispatch = { ...sent, requires, events, ...joined };
+    this.last = { dispatch, begin: { atMs: Date.now(), drawn: drawnSoFar() }, outcome: { kind: "aborted", serviceMs: 0 } };
+    return dispatch;
+  }
+
+  /** The leader must learn of a failure, because it marks the calls that the next attempt makes again. */
+  private ended({ fence }: Dispatch, outcome: StepOutcome): boolean {
+    if (this.last?.dispatch.fence === fence) this.last.outcome = outcome;
+    this.isOver ||= outcome.kind === "finished" || outcome.kind === "failed";
+    return outcome.kind !== "finished";
   }
 }
 
-const nothingSeen = (): Seen => ({ prompts: [], modelRequests: [], effects: [], deltas: [] });
-
-async function secondRun(
-  journal: TrialJournal,
-  first: StepOutcome,
-  begin: StepBegin,
-  start: (effects: EffectRecorder) => { readonly outcome: Promise<StepOutcome>; readonly stop: () => void },
-): Promise<string | undefined> {
-  let stop = (): void => undefined;
-  const closed = new ClosedJournal(journal, () => stop());
-  const second = start(closed);
-  stop = second.stop;
-  const outcome = await second.outcome;
-  return closed.problem ?? differenceOf(first, outcome, begin);
+/** All agents have the same weight, because a test has no statistics for trust. A step size that a cluster would refuse is cut. */
+function withoutStatistics(negotiation: NegotiationManifest): NegotiationManifest {
+  const resolved = resolveAlpha(negotiation);
+  return { ...negotiation, weights: "uniform", ...(resolved.ok ? {} : { alpha: resolved.alphaMax }) };
 }
 
-/** Checks a hand-off as a cluster would. A test's team may hold only the agents under test, so a skill counts as available if the team names it. */
+/** A later run has another cluster, which lacks the texts that this one has stored. */
+function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntry {
+  if (entry.outcome.kind !== "returned" || entry.outcome.body === undefined) return entry;
+  const { body, ...outcome } = entry.outcome;
+  return { ...entry, outcome: { ...outcome, value: cluster.textOf(body) } };
+}
+
+function failure(code: ErrorCode, message: string): StepOutcome {
+  return { kind: "failed", cause: "invalid", terminal: true, error: { code, message }, serviceMs: 0 };
+}
+
+/** A test's team may hold only the agents under test. So unlike in a cluster, a skill counts as available if the team names it. */
 function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome): StepOutcome {
   if (outcome.kind !== "finished" || outcome.next.kind !== "handoff") return outcome;
   const { to, requires = {} } = outcome.next;
-  const failed = (code: ErrorCode, message: string): StepOutcome => ({
-    kind: "failed",
-    cause: "invalid",
-    terminal: true,
-    error: { code, message },
-    serviceMs: outcome.serviceMs,
-  });
-  if (to !== undefined) {
-    if (agents.some(({ name }) => name === to)) return outcome;
-    return failed("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
-  }
+  if (to !== undefined)
+    return agents.some(({ name }) => name === to)
+      ? outcome
+      : failure("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
   const unknown = Object.keys(requires).filter((skill) => (requires[skill] ?? 0) > 0 && !skills.includes(skill));
-  if (unknown.length === 0) return outcome;
-  return failed("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
+  return unknown.length === 0 ? outcome : failure("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
 }
 
-function surroundings(said: TrialTranscript, effects: EffectRecorder, models: TrialModels, seen: Seen) {
-  const reader = {
-    read: async (_conversation: string, from: number, to: number) => said.events.filter(({ seq }) => seq >= from && seq <= to),
-    readBody: () => Promise.reject(new TriadError("TRIAD_NOT_AVAILABLE", "a test's transcript has no stored outputs")),
-  };
-  return {
-    memory: new ConversationMemory(reader, sha256),
-    effects,
-    log: pino({ level: "silent" }),
-    nowMs: CLOCK.monotonicMs,
-    model: async (agent: AgentDefinition, other?: AnyModel): Promise<Model> => recorded(await models.of(agent, other), seen),
-    sdk: models.sdk,
-    emit: (_fence: number, text: string) => void seen.deltas.push(text),
-    modelCalled: () => undefined,
-    // A test does not wait for an overloaded endpoint.
-    sleep: () => Promise.resolve(),
-  };
-}
+const NOTHING: Omit<StepRun, "outcome"> = {
+  ...{ output: "", facts: {}, quality: undefined, to: undefined, requires: undefined, error: undefined, question: undefined },
+  ...{ prompts: [], modelRequests: [], effects: [], toolCalls: [], deltas: [], warnings: [], unusedStandIns: [] },
+  ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, journal: [], openEffects: [] },
+};
 
-/** The same team, with steps that record what they do with their turn. */
-function watched(team: TeamDefinition, given: StepGiven, seen: Seen): TeamDefinition {
-  const agents = team.agents.map((agent) => ({ ...agent, step: (turn: Turn) => agent.step(watchedTurn(turn, given, seen)) }));
-  return { ...team, agents };
-}
-
-function watchedTurn(turn: Turn, given: StepGiven, seen: Seen): Turn {
-  const prompt: Turn["prompt"] = (values, options) => {
-    const text = turn.prompt(values, options);
-    seen.prompts.push(text);
-    return text;
-  };
-  const effect: Turn["effect"] = async (name, input, run, options) => {
-    const place = seen.effects.length;
-    let calledWith: string | undefined;
-    const note = (result: unknown, error?: unknown): void => {
-      seen.effects[place] = { name, input, key: calledWith, result, error };
-    };
-    note(undefined);
-    const standIn = given.effects?.[name];
-    const call = (key: string): ReturnType<typeof run> => {
-      calledWith = key;
-      return standIn === undefined ? run(key) : (standIn(input, key) as ReturnType<typeof run>);
-    };
-    try {
-      const result = await turn.effect(name, input, call, options);
-      note(result);
-      return result;
-    } catch (error) {
-      note(undefined, error);
-      throw error;
-    }
-  };
-  const own: Partial<Turn> = { prompt, effect };
-  return new Proxy(turn, {
-    get(target, name) {
-      if (Object.hasOwn(own, name)) return own[name as keyof Turn];
-      const value: unknown = Reflect.get(target, name, target);
-      return typeof value === "function" ? value.bind(target) : value;
-    },
-  });
-}
-
-function scriptOf(script: ScriptedModel | RecordedAnswers | undefined, models: TrialModels): TrialModels["of"] {
-  if (script === undefined) return models.of;
-  if ("answersFile" in script) {
-    return async (agent, other) => modelOfAnswers(script, () => models.real(agent, other, script.answersFile));
+function endOf(outcome: StepOutcome, question?: string): Pick<StepRun, "outcome"> & Partial<StepRun> {
+  if (outcome.kind === "finished") {
+    const { output, facts, quality, usage, next } = outcome;
+    const handoff = next.kind === "handoff" ? { outcome: next.kind, to: next.to, requires: next.requires } : {};
+    return { outcome: "finished", output, facts, quality, usage, ...handoff };
   }
-  const model = scriptedModel(script);
-  return async () => model;
-}
-
-function scriptedModel(script: ScriptedModel): Model {
-  let calls = 0;
-  const answer = async (request: ModelRequest): Promise<ModelAnswer> => {
-    const said = typeof script === "function" ? await script(request) : script[calls++];
-    if (said === undefined)
-      throw new TriadError("TRIAD_REPLAY_MISS", `runStep's \`model\` has no answer for call ${calls}`, { retryable: false });
-    const given = typeof said === "string" ? { text: said } : said;
-    const text = given.text ?? "";
-    return { tokensIn: countTokens(request.prompt), tokensOut: countTokens(text), ...given, text };
-  };
-  return {
-    label: "scripted",
-    generate: answer,
-    async stream(request, _signal, piece) {
-      const given = await answer(request);
-      piece(given.text);
-      return given;
-    },
-  };
-}
-
-/** The router's own vectors of texts, in place of those of a model. */
-const embedSimulated: NonNullable<Model["embed"]> = async (texts) => ({
-  vectors: texts.map((text) => resize(builtInVector(text).slice())),
-  tokensIn: countTokens(texts.join(" ")),
-  tokensOut: 0,
-});
-
-function recorded(model: Model, seen: Seen): Model {
-  return {
-    embed: embedSimulated,
-    ...model,
-    generate(request, signal) {
-      seen.modelRequests.push(request);
-      return model.generate(request, signal);
-    },
-    stream(request, signal, piece) {
-      seen.modelRequests.push(request);
-      return model.stream(request, signal, piece);
-    },
-  };
-}
-
-const NO_USAGE = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
-
-function resultOf(outcome: StepOutcome, seen: Seen, journal: TrialJournal, question: string | undefined): StepRun {
-  const base = {
-    output: "",
-    facts: {} as Readonly<Record<string, Json>>,
-    quality: undefined,
-    to: undefined,
-    requires: undefined,
-    error: undefined,
-    question: undefined,
-    usage: NO_USAGE,
-    ...seen,
-    journal: journal.effects,
-    openEffects: journal.openEffects,
-  };
-  switch (outcome.kind) {
-    case "finished": {
-      const { output, facts, quality, usage, next } = outcome;
-      return {
-        ...base,
-        outcome: next.kind === "handoff" ? "handoff" : "finished",
-        output,
-        facts,
-        quality,
-        usage,
-        to: next.kind === "handoff" ? next.to : undefined,
-        requires: next.kind === "handoff" ? next.requires : undefined,
-      };
-    }
-    case "failed":
-      return {
-        ...base,
-        outcome: "failed",
-        error: {
-          code: outcome.error.code,
-          message: outcome.error.message,
-          terminal: outcome.terminal,
-          ...(outcome.stack === undefined ? {} : { stack: outcome.stack }),
-        },
-      };
-    case "again":
-    case "waits":
-    case "aborted":
-      return { ...base, outcome: "waiting", question };
-  }
+  if (outcome.kind !== "failed") return { outcome: "waiting", question };
+  const { error, terminal, stack } = outcome;
+  return { outcome: "failed", error: { code: error.code, message: error.message, terminal, ...(stack === undefined ? {} : { stack }) } };
 }

@@ -2,10 +2,11 @@
  * Runs a step again from its records, as after the loss of its worker. It must make no new call and end the same way. In production, a difference would make a
  * person be asked or a call be repeated. Here the author is told which call it is.
  */
-import type { CommandResult, Json } from "@triad/protocol";
+import type { CommandResult, Dispatch, Json } from "@triad/protocol";
+import { unsettled } from "../core/index.ts";
 import { type StepBegin, withoutTransient } from "../services/effects/transient-values.ts";
-import type { EffectCommand, EffectRecorder, StepOutcome } from "../services/ports.ts";
-import type { TrialJournal } from "./trial-journal.ts";
+import type { EffectRecorder, StepOutcome } from "../services/ports.ts";
+import type { MemoryCluster } from "./memory-cluster.ts";
 
 const MEND =
   "Build the input only from the step's input and facts, results of effects, turn.now(), turn.random() and turn.uuid(). Or give the effect an `id`. " +
@@ -14,29 +15,26 @@ const MEND =
 /** How long the step may go on beside a call without an outcome. */
 const LEFT_BEHIND_MS = 500;
 
-/** Accepts no new call. The first one that the records lack is the problem. */
-export class ClosedJournal implements EffectRecorder {
-  problem: string | undefined;
-  private readonly journal: TrialJournal;
-  private readonly stop: () => void;
-
-  constructor(journal: TrialJournal, stop: () => void) {
-    this.journal = journal;
-    this.stop = stop;
-  }
-
-  async record(command: EffectCommand): Promise<CommandResult> {
-    if (command.type === "EffectDone") return { outcome: "ok" };
-    const isOpen = this.journal.openEffects.some(({ n }) => n === command.n);
-    if (!isOpen && this.problem === undefined) {
-      const input = command.input ?? JSON.stringify(command.question ?? null);
-      this.problem = `when the step runs again from its records, it calls "${command.name}" with ${input}, which the first run did not. ${MEND}`;
-      this.stop();
-    }
-    // Calls without an outcome stay open. If a race left them behind, the step ends without them.
-    if (isOpen) await new Promise((resolve) => setTimeout(resolve, LEFT_BEHIND_MS));
-    return { outcome: "ok", effect: { round: 0, parked: true } };
-  }
+/** Returns how the step ends, or the first call that the records lack. @param dispatch with all records of the step */
+export async function replayed(cluster: MemoryCluster, dispatch: Dispatch): Promise<StepOutcome | string> {
+  const { effects = [], openEffects = [] } = dispatch;
+  const problem = Promise.withResolvers<string>();
+  const closed: EffectRecorder = {
+    async record(command): Promise<CommandResult> {
+      if (command.type === "EffectDone") return { outcome: "ok" };
+      // Calls without an outcome stay open. If a race left them behind, the step ends without them.
+      if (openEffects.some(({ n }) => n === command.n)) await new Promise((resolve) => setTimeout(resolve, LEFT_BEHIND_MS));
+      else {
+        const input = command.input ?? JSON.stringify(command.question ?? null);
+        problem.resolve(
+          `when the step runs again from its records, it calls "${command.name}" with ${input}, which the first run did not. ${MEND}`,
+        );
+      }
+      return { outcome: "ok", effect: { round: 0, parked: true } };
+    },
+  };
+  const start = cluster.startApart({ ...dispatch, start: dispatch.start + 1, effects: effects.map(unsettled) }, closed);
+  return Promise.race([problem.promise, start.outcome]);
 }
 
 /** How the two runs ended differently. Undefined if they did not. */

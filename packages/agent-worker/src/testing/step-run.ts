@@ -1,6 +1,7 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Requirements } from "@triad/protocol";
-import type { ModelAnswer, ModelRequest } from "../services/model.ts";
+import type { ModelAnswer, ModelRequest, ToolCall } from "../services/model.ts";
+import type { ToolCallOptions } from "../turn.ts";
 import type { RecordedAnswers } from "./recorded-answers.ts";
 
 /** A message in the conversation before the step. */
@@ -12,15 +13,38 @@ export interface SaidBefore {
   readonly facts?: Readonly<Record<string, Json>>;
 }
 
-/** The model's answers: texts in the order of the calls, or a function of the request. */
+/** A text, or an answer with tool calls. A call needs only its `name`. */
+export type ScriptedAnswer =
+  | string
+  | (Partial<Omit<ModelAnswer, "calls">> & { readonly calls?: readonly (Partial<ToolCall> & Pick<ToolCall, "name">)[] });
+
+/** A `ModelScript` whose list has only texts. */
 export type ScriptedModel =
   | readonly string[]
   | ((request: ModelRequest) => string | Partial<ModelAnswer> | Promise<string | Partial<ModelAnswer>>);
 
-/** Runs instead of the function that the step passed to `turn.effect`. */
-export type EffectStandIn = (input: unknown, key: string) => unknown;
+/** The model's answers: a list in the order of the calls, or a function of the request. */
+export type ModelScript =
+  | readonly ScriptedAnswer[]
+  | ((request: ModelRequest, asker: { readonly agent: string }) => ScriptedAnswer | Promise<ScriptedAnswer>);
 
-export interface StepGiven {
+/** Runs instead of the function of a call. @param tool for a tool: what its `execute` would get besides the input */
+export type EffectStandIn = (input: unknown, key: string, tool?: ToolCallOptions) => unknown;
+
+/** What a test puts in place of the world. */
+export interface StandIns {
+  /** Scripted answers, or `recordedAnswers` with a file. */
+  readonly model?: ModelScript | RecordedAnswers;
+  /**
+   * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`, `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands
+   * for any other tool or `turn.effect`. Without it, these run as written.
+   */
+  readonly effects?: Readonly<Record<string, EffectStandIn>>;
+  /** Answers of called agents, by name or A2A address, or `*` for any. Either a text or a function of the input. */
+  readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
+}
+
+export interface StepGiven extends StandIns {
   readonly input: string;
   /** Facts of the conversation, in addition to those that `transcript` sets. */
   readonly facts?: Readonly<Record<string, Json>>;
@@ -32,12 +56,6 @@ export interface StepGiven {
   readonly joins?: { readonly aggregate: "judge" | "merge"; readonly answers: Readonly<Record<string, string>> };
   /** The skills that were asked for when this agent was chosen. */
   readonly requires?: Requirements;
-  /** Scripted answers, or `recordedAnswers` with a file. */
-  readonly model?: ScriptedModel | RecordedAnswers;
-  /** Functions to run instead of the step's own, by effect name. Effects that are not listed run as written. */
-  readonly effects?: Readonly<Record<string, EffectStandIn>>;
-  /** Answers of the agents that the step calls, by agent name, or `*` for any. Either a text or a function of the input. */
-  readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
   /** A person's answers, in order, to `turn.ask` and to calls in doubt. When none is left, the step ends as `waiting`. */
   readonly answers?: readonly Json[];
   /** Number of the attempt, from 1. A later attempt calls again what ended the one before. */
@@ -62,6 +80,16 @@ export interface EffectRun {
   readonly error: unknown;
 }
 
+/** A tool that ran, or its stand-in. A result that a replay took from the records is not listed again. */
+export interface ToolRun {
+  readonly agent: string;
+  readonly name: string;
+  readonly input: unknown;
+  /** Undefined if it threw. */
+  readonly result: unknown;
+  readonly error: unknown;
+}
+
 export interface StepRun {
   /** `waiting`: a person must answer `question`. */
   readonly outcome: "finished" | "handoff" | "failed" | "waiting";
@@ -79,6 +107,11 @@ export interface StepRun {
   readonly prompts: readonly string[];
   readonly modelRequests: readonly ModelRequest[];
   readonly effects: readonly EffectRun[];
+  readonly toolCalls: readonly ToolRun[];
+  /** What the step logged as warnings or errors. Each text is listed once. */
+  readonly warnings: readonly string[];
+  /** The names in `effects` and `calls` that no call has used. */
+  readonly unusedStandIns: readonly string[];
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];
   readonly usage: { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number };

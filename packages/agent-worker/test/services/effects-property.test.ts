@@ -134,7 +134,7 @@ async function runToEnd(whole: Program, lost: readonly { readonly after: number;
     }
     const { asked } = starts.journal;
     if (ended.kind !== "aborted" || asked === undefined) continue;
-    const label = labelOf(inputs.get(asked));
+    const label = labelOf(inputs.get(asked.n));
     starts.journal.resolve(outside.done.has(label) ? { value: JSON.stringify(label) } : "repeat");
   }
   throw new Error("the program comes to no end");

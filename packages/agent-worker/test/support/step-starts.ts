@@ -1,31 +1,77 @@
 /** Starts a step again and again with the same journal, as after lost workers, failed attempts and answers. */
-import type { Dispatch, StoredBody } from "@triad/protocol";
+import { journalAfter, MemoryLeader, placeStep, type Question, startAgain } from "@triad/coordinator/memory";
+import type { CommandResult, Dispatch, JournalEntry, OpenEffect, StoredBody } from "@triad/protocol";
 import pino from "pino";
-import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
-import { watchTransientValues } from "../../src/services/effects/transient-values.ts";
+import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
-import type { Clock, EffectRecorder, StepOutcome } from "../../src/services/ports.ts";
+import type { EffectCommand, EffectRecorder, StepOutcome } from "../../src/services/ports.ts";
+import { commandOfOutcome } from "../../src/services/results/step-command.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
-import { StepRunner } from "../../src/services/steps/step-runner.ts";
-import { TrialJournal } from "../../src/testing/trial-journal.ts";
-import { dispatchOf, NO_SDK, sha256 } from "./make.ts";
+import { type StepStart, startStep } from "../../src/testing/step-start.ts";
+import { NO_SDK, sha256 } from "./make.ts";
 
-const CLOCK: Clock = {
-  monotonicMs: () => performance.now(),
-  schedule: (ms, run) => {
-    const timer = setTimeout(run, ms);
-    return () => clearTimeout(timer);
-  },
-  random: () => 0.5,
-};
+const STEP = { task: "t", conversation: "c", agent: "a", input: "in", step: 1, attempt: 1, events: [], facts: {}, effects: [] };
+const MANIFEST = manifestOf(defineTeam({ name: "t", agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }] }));
 
-export interface Start {
-  readonly outcome: Promise<StepOutcome>;
-  abort(): void;
+/** The step's journal in a leader. Only the test decides when the step starts. */
+class Journal implements EffectRecorder {
+  private sent: Dispatch | undefined;
+  readonly leader: MemoryLeader = new MemoryLeader(MANIFEST, {
+    wallMs: Date.now,
+    run: (dispatch) => this.note(dispatch),
+    abort: () => undefined,
+  });
+
+  constructor() {
+    placeStep(this.leader, STEP);
+  }
+
+  /** Each agent that the step calls fails. */
+  async record(command: EffectCommand): Promise<CommandResult> {
+    if (command.type !== "EffectIntended" || command.call === undefined) return this.leader.propose(command);
+    return this.leader.answerCall(command, { kind: "threw", error: { code: "TRIAD_CALL_FAILED", message: "the called task has failed" } });
+  }
+
+  get effects(): readonly JournalEntry[] {
+    return journalAfter(this.leader, STEP).effects;
+  }
+
+  get openEffects(): readonly OpenEffect[] {
+    return journalAfter(this.leader, STEP).openEffects;
+  }
+
+  /** The first question to a person. */
+  get asked(): Question | undefined {
+    return this.leader.waiting().find(({ isSleep }) => !isSleep);
+  }
+
+  get question(): string | undefined {
+    return this.asked?.question;
+  }
+
+  /** Answers the question with a value as text, or says that the call is to be made again. */
+  resolve(word: { readonly value: string } | "repeat"): void {
+    if (this.asked === undefined) throw new Error("the step is not waiting for an answer");
+    this.leader.resolve(this.asked, word === "repeat" ? { kind: word } : { kind: "done", ...word });
+  }
+
+  wake(): void {
+    if (!this.leader.skip()) throw new Error("the step does not sleep");
+  }
+
+  next(): Dispatch {
+    startAgain(this.leader, STEP.task);
+    if (this.sent === undefined) throw new Error("the step was not assigned");
+    return this.sent;
+  }
+
+  private note(dispatch: Dispatch): void {
+    this.sent = dispatch;
+  }
 }
 
 export class StepStarts {
-  readonly journal: TrialJournal = new TrialJournal({ effects: [], openEffects: [] });
+  readonly journal: Journal = new Journal();
   readonly requests: ModelRequest[] = [];
   readonly logged: string[] = [];
   /** Values that are stored in chunks. */
@@ -38,41 +84,26 @@ export class StepStarts {
   template = "{{input:text}}";
   /** Version of the code. Without one, the code may have been edited between two starts. */
   version: string | undefined;
-  private attempt = 1;
-  private fence = 0;
+  private last: Dispatch | undefined;
 
   constructor(step: AgentConfig["step"]) {
-    watchTransientValues();
     this.step = step;
   }
 
   /** Starts the step with everything that is journaled so far. */
-  begin(more: Partial<Dispatch> = {}): Start {
-    const { attempt, timeoutMs, step, recorder, template } = this;
-    const fence = ++this.fence;
-    const ended = Promise.withResolvers<StepOutcome>();
+  begin(more: Partial<Dispatch> = {}): StepStart {
+    const { timeoutMs, step, recorder, template } = this;
     const agent = defineAgent({ name: "a", prompt: { template, version: 1 }, model: "fake:m", timeoutMs, step });
     const readBody = async ({ ref }: StoredBody): Promise<string> => this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
-    const runner = new StepRunner(
-      defineTeam({ name: "t", agents: [agent] }),
-      CLOCK,
-      {
-        memory: new ConversationMemory({ read: () => Promise.reject(new Error("nobody was to be asked")), readBody }, sha256),
-        effects: recorder,
-        log: pino({}, { write: (line) => void this.logged.push(line) }),
-        nowMs: CLOCK.monotonicMs,
-        model: async () => this.model,
-        sdk: NO_SDK,
-        emit: () => undefined,
-        modelCalled: () => undefined,
-        ...(this.version === undefined ? {} : { version: this.version }),
-      },
-      { started: () => undefined, ended: (_fence, outcome) => ended.resolve(outcome) },
-    );
-    this.journal.begin(fence, attempt);
-    const { effects, openEffects } = this.journal;
-    runner.run(dispatchOf(fence, "a", "in", { task: "t", attempt, start: fence, effects, openEffects, ...more }));
-    return { outcome: ended.promise, abort: () => runner.abort(fence) };
+    this.last = { ...this.journal.next(), ...more };
+    return startStep(defineTeam({ name: "t", agents: [agent] }), this.last, {
+      memory: new ConversationMemory({ read: () => Promise.reject(new Error("nobody was to be asked")), readBody }, sha256),
+      effects: recorder,
+      log: pino({}, { write: (line) => void this.logged.push(line) }),
+      model: async () => this.model,
+      sdk: NO_SDK,
+      ...(this.version === undefined ? {} : { version: this.version }),
+    });
   }
 
   /** Runs one start. After a failure, the next one is another attempt, as on a cluster. */
@@ -82,12 +113,11 @@ export class StepStarts {
     return outcome;
   }
 
-  /** Tells the journal how the start ended, as the cluster would. */
+  /** Tells the leader how the start ended. The task never ends, so that the step can start again. */
   settle(outcome: StepOutcome): void {
-    if (outcome.kind === "waits") this.journal.waits(outcome.asks ?? []);
-    if (outcome.kind !== "failed") return;
-    this.journal.failed(outcome.again ?? []);
-    this.attempt++;
+    if (this.last === undefined || outcome.kind === "finished") return;
+    const end = commandOfOutcome(this.last, outcome.kind === "failed" ? { ...outcome, terminal: false } : outcome);
+    if (end !== undefined) this.journal.leader.propose(end.command);
   }
 
   private get model(): Model {

@@ -1,0 +1,70 @@
+/** Types of `testConversation`: what a test passes in and what it gets back. */
+import type { EndStatus, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
+import type { ModelRequest } from "../services/model.ts";
+import type { StandIns, ToolRun } from "./step-run.ts";
+
+export interface ConversationGiven extends StandIns {
+  /** The person who sends the messages. */
+  readonly user?: string;
+  /** The facts that the conversation begins with. */
+  readonly facts?: Readonly<Record<string, Json>>;
+}
+
+/** These mean the same as in a task that a client submits. */
+export interface MessageOptions {
+  readonly to?: string;
+  readonly requires?: Requirements;
+  readonly facts?: Readonly<Record<string, Json>>;
+  readonly user?: string;
+  readonly whenBusy?: WhenBusy;
+  readonly strategy?: Strategy;
+  readonly deadlineMs?: number;
+  readonly budgetUsd?: number;
+  readonly maxTransitions?: number;
+}
+
+/** What has become of a message. */
+export interface Reply {
+  readonly task: string;
+  /** `waiting`: a person must answer `question`. */
+  readonly status: EndStatus | "waiting";
+  /** Empty unless the task has completed. */
+  readonly output: string;
+  /** The last of `agents`. */
+  readonly agent: string | undefined;
+  /** The agents that had the task, in the order of their hand-offs. */
+  readonly agents: readonly string[];
+  readonly question: string | undefined;
+  readonly error: { readonly code: string; readonly message: string } | undefined;
+  /** What a guardrail has refused: the message, or the answer. */
+  readonly refusal: Refusal | undefined;
+  /** The tools that ran for this message so far, also in called agents. */
+  readonly toolCalls: readonly ToolRun[];
+}
+
+export interface AgentRequest extends ModelRequest {
+  /** The agent that asked. */
+  readonly agent: string;
+}
+
+/** Each method resolves when its task has ended or asks a person. It rejects if a cluster would refuse the request. A failed task is in the reply. */
+export interface TestConversation {
+  say(input: string, options?: MessageOptions): Promise<Reply>;
+  /** Answers a question or an approval. @param to the reply that asked. Default: the newest one that waits */
+  answer(value: Json, to?: Reply): Promise<Reply>;
+  /** Cancels the newest open task, which undoes its work. */
+  cancel(): Promise<Reply>;
+  /** Continues the newest failed task. */
+  retry(): Promise<Reply>;
+  /** Skips time, such as "2d", so that deadlines pass. Returns the reply of the newest task that was open. */
+  wait(time: number | string): Promise<Reply>;
+  readonly facts: Readonly<Record<string, Json>>;
+  readonly transcript: readonly TranscriptEvent[];
+  /** All requests that the models got, oldest first. */
+  readonly modelRequests: readonly AgentRequest[];
+  readonly toolCalls: readonly ToolRun[];
+  /** What the steps logged as warnings or errors. Each text is listed once. */
+  readonly warnings: readonly string[];
+  /** The names in `effects` and `calls` that no call has used so far. */
+  readonly unusedStandIns: readonly string[];
+}

@@ -1,0 +1,223 @@
+/**
+ * A cluster in this thread: a leader in memory, and the worker's own code for steps. `runStep`, `testConversation` and the tests of Triad itself run on it.
+ * Time is skipped only when its owner says so.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { MemoryLeader } from "@triad/coordinator/memory";
+import {
+  type Body,
+  type Command,
+  type CommandResult,
+  type Dispatch,
+  isSleep,
+  parsedJson,
+  type StoredBody,
+  splitBody,
+  type TeamManifest,
+  type TranscriptEvent,
+} from "@triad/protocol";
+import pino from "pino";
+import type { TeamDefinition } from "../define.ts";
+import { manifestOf } from "../manifest.ts";
+import { stepSettler } from "../services/pool/step-settler.ts";
+import type { EffectRecorder, StepOutcome, StepSink } from "../services/ports.ts";
+import { commandOfOutcome } from "../services/results/step-command.ts";
+import { ConversationMemory } from "../services/steps/conversation-memory.ts";
+import { sha256 } from "../sha256.ts";
+import { type StartSurroundings, type StepStart, startStep } from "./step-start.ts";
+
+/** What a start gets from the owner of the cluster. */
+export type OwnSurroundings = Omit<StartSurroundings, "memory" | "effects" | "log">;
+
+export interface ClusterOwner {
+  /** Called for each start. */
+  surroundings(dispatch: Dispatch): OwnSurroundings & { readonly team?: TeamDefinition };
+  /** Gets each warning that a step logs. */
+  warn(message: string): void;
+  /** Changes a dispatch, or holds its step back with undefined. */
+  dispatched?(dispatch: Dispatch): Dispatch | undefined;
+  /** Sees how a start ended. With `false`, the leader is not told. */
+  ended?(dispatch: Dispatch, outcome: StepOutcome): boolean;
+  /** Gets each command of the worker before the leader does. It may change or answer it, or lose the worker. */
+  intercept?(command: Command): Command | CommandResult | Promise<Command>;
+  wallMs?(): number;
+}
+
+interface Running {
+  readonly dispatch: Dispatch;
+  start?: StepStart;
+}
+
+const manifests = new WeakMap<TeamDefinition, TeamManifest>();
+
+export class MemoryCluster {
+  readonly leader: MemoryLeader;
+  private readonly team: TeamDefinition;
+  private readonly owner: ClusterOwner;
+  private readonly memory: ConversationMemory;
+  private readonly sink: StepSink;
+  /** Texts that are too large for the log, by their hash. */
+  private readonly bodies = new Map<string, string>();
+  /** By fence. */
+  private readonly running = new Map<number, Running>();
+  private readonly lost = new Set<number>();
+  /** A stand-in may send a message. Its step must not count as a part of the stand-in's call. */
+  private readonly outside = AsyncLocalStorage.snapshot();
+  private changed: PromiseWithResolvers<void> = Promise.withResolvers();
+  private failure: { readonly error: unknown } | undefined;
+
+  /** @throws TriadError if a cluster would refuse the team */
+  constructor(team: TeamDefinition, owner: ClusterOwner, declared: Partial<TeamManifest> = {}) {
+    const manifest = manifests.get(team) ?? manifestOf(team);
+    manifests.set(team, manifest);
+    this.team = team;
+    this.owner = owner;
+    this.leader = new MemoryLeader(
+      { ...manifest, ...declared },
+      {
+        wallMs: () => owner.wallMs?.() ?? Date.now(),
+        run: (dispatch) => this.run(dispatch),
+        abort: (fence) => this.abort(fence),
+      },
+    );
+    const reader = {
+      read: async (conversation: string, from: number, to: number) => this.events(conversation, from, to),
+      readBody: async (body: StoredBody) => this.textOf(body),
+    };
+    this.memory = new ConversationMemory(reader, sha256);
+    this.sink = stepSettler({
+      link: { propose: (command) => this.propose(command) },
+      uploader: { upload: async (text) => this.store(text.toWellFormed()) },
+      ...{ bus: { publish: () => undefined }, cluster: "test", metrics: { fencedWrites: () => undefined }, soon: () => undefined },
+      log: this.logger((message) => owner.warn(message)),
+      settled: (fence) => this.release(fence),
+    });
+  }
+
+  /** Resolves when no step runs, or when `isEnough` says so. @throws what `fail` got */
+  async quiet(isEnough: () => boolean = () => false): Promise<void> {
+    while (this.failure === undefined && this.running.size > 0 && !isEnough()) await this.changed.promise;
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  get isBusy(): boolean {
+    return this.running.size > 0;
+  }
+
+  /** Stops the cluster, because the test itself is wrong. No step learns of it. */
+  fail(error: unknown): void {
+    this.failure ??= { error };
+    for (const fence of [...this.running.keys()]) this.silence(fence);
+  }
+
+  /** The worker and all its steps are lost. Nothing that they still say is heard. */
+  lose(): void {
+    for (const [fence, { dispatch }] of [...this.running]) {
+      const { task, step, member } = dispatch;
+      this.silence(fence);
+      this.leader.propose({ type: "StepLost", task, step, member, fence, alone: false, assign: [] });
+    }
+  }
+
+  /** Starts a step that the leader knows nothing of. */
+  startApart(dispatch: Dispatch, effects: EffectRecorder, warn: ClusterOwner["warn"] = () => undefined): StepStart {
+    const { team = this.team, ...own } = this.owner.surroundings(dispatch);
+    return startStep(team, dispatch, { ...own, memory: this.memory, effects, log: this.logger(warn) });
+  }
+
+  events(
+    conversation: string,
+    from: number = 1,
+    to: number = this.leader.state.conversation(conversation)?.events ?? 0,
+  ): TranscriptEvent[] {
+    return Array.from({ length: to - from + 1 }, (_, i) => this.leader.state.event(conversation, from + i) ?? []).flat();
+  }
+
+  textOf(body: Body | StoredBody): string {
+    const text = typeof body === "string" ? body : (this.bodies.get(body.ref) ?? this.leader.state.chunk(body.ref)?.text);
+    if (text === undefined) throw new Error("a stored text is missing");
+    return text;
+  }
+
+  private run(sent: Dispatch): void {
+    const { owner } = this;
+    const dispatch = owner.dispatched === undefined ? sent : owner.dispatched(sent);
+    if (dispatch === undefined || this.failure !== undefined) return;
+    // The worker ends sleeps by its own clock, which has skipped nothing.
+    const { aheadMs } = this;
+    const openEffects = (dispatch.openEffects ?? []).map((open) =>
+      open.until === undefined ? open : { ...open, until: open.until - aheadMs },
+    );
+    const running: Running = { dispatch: { ...dispatch, openEffects } };
+    this.running.set(dispatch.fence, running);
+    this.outside(queueMicrotask, () => void this.perform(running).catch((error: unknown) => this.fail(error)));
+  }
+
+  private async perform(running: Running): Promise<void> {
+    const { dispatch } = running;
+    const { fence } = dispatch;
+    if (!this.running.has(fence)) return;
+    running.start = this.startApart(dispatch, this.sink, (message) => this.owner.warn(message));
+    const outcome = await running.start.outcome;
+    if (this.lost.has(fence)) return;
+    const end = this.owner.ended?.(dispatch, outcome) === false ? undefined : commandOfOutcome(dispatch, outcome);
+    if (end === undefined) this.release(fence);
+    else this.sink.settle(end.command, end.bytes);
+  }
+
+  private abort(fence: number): void {
+    const start = this.running.get(fence)?.start;
+    if (start === undefined) this.release(fence);
+    else queueMicrotask(() => start.abort());
+  }
+
+  private async propose(command: Command): Promise<CommandResult> {
+    const isHeard = (): boolean => !("fence" in command && this.lost.has(command.fence));
+    try {
+      const sent = (isHeard() ? await this.owner.intercept?.(command) : undefined) ?? command;
+      if (isHeard()) return "type" in sent ? this.leader.propose(this.inLogTime(sent)) : sent;
+    } catch (error) {
+      this.fail(error);
+    } finally {
+      this.moved();
+    }
+    return new Promise<never>(() => undefined);
+  }
+
+  /** The worker has computed the length of a sleep until a date by its own clock. */
+  private inLogTime(command: Command): Command {
+    if (command.type !== "EffectIntended" || !isSleep(command) || command.answer?.withinMs === undefined) return command;
+    if (!Object.hasOwn(Object(parsedJson(command.input ?? "")), "until")) return command;
+    return { ...command, answer: { ...command.answer, withinMs: Math.max(1, command.answer.withinMs - this.aheadMs) } };
+  }
+
+  private get aheadMs(): number {
+    return this.leader.nowMs - Date.now();
+  }
+
+  private store(text: string): ReturnType<typeof splitBody>["body"] {
+    const { body } = splitBody(text, new TextEncoder().encode(text), sha256);
+    this.bodies.set(body.ref, text);
+    return body;
+  }
+
+  private silence(fence: number): void {
+    this.lost.add(fence);
+    this.running.get(fence)?.start?.leave();
+    this.release(fence);
+  }
+
+  private release(fence: number): void {
+    this.running.delete(fence);
+    this.moved();
+  }
+
+  private moved(): void {
+    this.changed.resolve();
+    this.changed = Promise.withResolvers();
+  }
+
+  private logger(warn: ClusterOwner["warn"]): pino.Logger {
+    return pino({ level: "warn", base: null }, { write: (line) => warn((JSON.parse(line) as { readonly msg?: string }).msg ?? line) });
+  }
+}

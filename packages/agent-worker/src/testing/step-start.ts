@@ -1,0 +1,38 @@
+/** Runs one start of a step in this thread, with the worker's own runner. */
+import type { Dispatch } from "@triad/protocol";
+import type { TeamDefinition } from "../define.ts";
+import { watchTransientValues } from "../services/effects/transient-values.ts";
+import type { Clock, StepOutcome } from "../services/ports.ts";
+import { StepRunner } from "../services/steps/step-runner.ts";
+import type { TurnSurroundings } from "../services/steps/turn-surroundings.ts";
+
+type Needed = "memory" | "effects" | "log" | "model" | "sdk";
+export type StartSurroundings = Pick<TurnSurroundings, Needed> & Partial<TurnSurroundings>;
+
+export interface StepStart {
+  readonly outcome: Promise<StepOutcome>;
+  /** Fires the step's signal. */
+  abort(): void;
+  /** Stops to watch the step's time, so that a step that never ends keeps no process alive. */
+  leave(): void;
+}
+
+export function startStep(team: TeamDefinition, dispatch: Dispatch, given: StartSurroundings): StepStart {
+  watchTransientValues();
+  const { promise, resolve } = Promise.withResolvers<StepOutcome>();
+  let tick: NodeJS.Timeout | undefined;
+  const clock: Clock = {
+    monotonicMs: () => performance.now(),
+    schedule: (ms, run) => {
+      tick = setTimeout(run, ms);
+      return () => clearTimeout(tick);
+    },
+    random: () => 0.5,
+  };
+  // A test does not wait for an overloaded endpoint.
+  const defaults = { nowMs: clock.monotonicMs, emit: () => undefined, modelCalled: () => undefined, sleep: () => Promise.resolve() };
+  const events = { started: () => undefined, ended: (_fence: number, outcome: StepOutcome) => resolve(outcome) };
+  const runner = new StepRunner(team, clock, { ...defaults, ...given }, events);
+  runner.run(dispatch);
+  return { outcome: promise, abort: () => runner.abort(dispatch.fence), leave: () => clearTimeout(tick) };
+}

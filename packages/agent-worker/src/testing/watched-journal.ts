@@ -1,0 +1,95 @@
+/** The journal of a step in a test. It runs stand-ins in place of the step's own functions, and notes the calls. */
+import { type Dispatch, OWN_CALL, TOOL_PREFIX } from "@triad/protocol";
+import { questionIn } from "../services/calls/tool-question.ts";
+import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../services/effects/effect-call.ts";
+import { EffectJournal } from "../services/effects/effect-journal.ts";
+import type { UndoWork } from "../services/effects/undo-work.ts";
+import { type StandIns, UNDO } from "./stand-ins.ts";
+import type { EffectRun, ToolRun } from "./step-run.ts";
+
+type Invoke = (key: string) => unknown;
+type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
+export interface JournalWatch {
+  readonly standIns: StandIns;
+  readonly effects: EffectRun[];
+  readonly toolCalls: ToolRun[];
+  /** Stops the test. */
+  fail(error: unknown): void;
+}
+
+/** Triad makes these calls itself. They change nothing outside, or `calls` replaces them. */
+const OWN_NAME = /^(?:needsApproval$|a2a\.(?:send|open|wait|answer)$)/;
+
+export class WatchedJournal extends EffectJournal {
+  private readonly agent: string;
+  private readonly watch: JournalWatch;
+
+  constructor(dispatch: Dispatch, ports: JournalPorts, watch: JournalWatch) {
+    super(dispatch, ports);
+    this.agent = dispatch.agent;
+    this.watch = watch;
+  }
+
+  override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
+    const { name, input } = call;
+    const kind = kindOf(call);
+    // The effects of an undo call the functions that were replaced when the step's code reached them.
+    if (undoing === null || kind.endedBy !== "worker" || kind.work === "model" || typeof name !== "string")
+      return super.run(call, invoke, undoing);
+    const { standIns } = this.watch;
+    standIns.use(name);
+    const isDeed = kind.work === "deed" && !OWN_NAME.test(name);
+    const standIn = isDeed ? standIns.ofDeed(name) : standIns.named(name);
+    const undo = call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
+    if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
+    const seen: Writable<EffectRun> = { name, input, key: undefined, result: undefined, error: undefined };
+    if (call.kind === OWN_CALL && isDeed) this.watch.effects.push(seen);
+    const replaced: Invoke = (key) => {
+      seen.key = key;
+      if (standIn !== undefined) return standIn(input, key);
+      return isDeed ? this.asWritten(name, "effect", () => invoke(key)) : invoke(key);
+    };
+    return noted(super.run({ ...call, ...undo }, replaced), seen);
+  }
+
+  aroundTool(...[tool, options, execute]: Parameters<NonNullable<StepJournal["aroundTool"]>>): unknown {
+    const { input } = tool;
+    const name = TOOL_PREFIX + tool.name;
+    const standIn = this.watch.standIns.ofDeed(name);
+    const seen: Writable<ToolRun> = { agent: this.agent, name: tool.name, input, result: undefined, error: undefined };
+    const call = async (): Promise<unknown> => {
+      this.watch.toolCalls.push(seen);
+      return standIn === undefined ? execute() : standIn(input, options.key ?? "", options);
+    };
+    const run = (): Promise<unknown> => noted(call(), seen);
+    return standIn === undefined ? this.asWritten(name, tool.tool.effect === false ? "unrecorded tool" : "tool", run) : run();
+  }
+
+  /** What a stand-in has done is never undone by the real function. */
+  private undoOf(name: string, undo: NonNullable<EffectCall["undo"]>, isReplaced: boolean): EffectCall["undo"] {
+    const { standIns } = this.watch;
+    return (result, key) => {
+      if (questionIn(result) !== undefined) return undefined;
+      const standIn = standIns.named(UNDO + name);
+      if (standIn !== undefined) return standIn(result, key);
+      return isReplaced ? undefined : this.asWritten(UNDO + name, "effect", () => undo(result, key));
+    };
+  }
+
+  private asWritten(name: string, is: Parameters<StandIns["objection"]>[1], call: () => unknown): unknown {
+    const objection = this.watch.standIns.objection(name, is);
+    if (objection === undefined) return call();
+    this.watch.fail(objection);
+    return never();
+  }
+}
+
+function noted(ended: Promise<unknown>, seen: { result: unknown; error: unknown }): Promise<unknown> {
+  // The caller gets the same promise, and with it the error.
+  ended.then(
+    (result) => Object.assign(seen, { result }),
+    (error: unknown) => Object.assign(seen, { error }),
+  );
+  return ended;
+}

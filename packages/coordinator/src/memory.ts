@@ -1,0 +1,4 @@
+/** A coordinator in memory, for tests of agents. It loads nothing of the network or the disk. */
+export { type GivenEffect, type GivenEvent, type GivenStep, journalAfter, placeStep, startAgain } from "./memory/given-step.ts";
+export { MemoryLeader, type Question, type TaskRequest } from "./memory/memory-leader.ts";
+export type { TaskRecord } from "./rules/state/records.ts";
