@@ -1,21 +1,32 @@
 /** A tool whose input type follows from its schema. See {@link Tool}. */
+import type { Json } from "@triad/protocol";
 import type { FlexibleSchema } from "ai";
-import type { AnyTool, Tool, ToolCallOptions } from "./turn.ts";
+import type { Situation } from "./instructed-agent.ts";
+import type { AnyTool, Tool, ToolCallOptions, Turn } from "./turn.ts";
+
+/** What every tool gets beside its input. */
+export interface ToolContext extends ToolCallOptions {
+  /** A copy of the facts. What the tool changes here is recorded with its result, and is set when the step ends. Calls that run together don't see each other's changes. */
+  readonly facts: Record<string, Json>;
+  readonly user: string | undefined;
+  /** The step's turn, such as for `turn.ask` and `turn.log`. */
+  readonly turn: Turn;
+}
 
 export interface ToolConfig<T, R = unknown>
   extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo"> {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: FlexibleSchema<T>;
-  readonly needsApproval?: boolean | ((input: T) => boolean | Promise<boolean>);
+  readonly needsApproval?: boolean | ((input: T, call: Situation) => boolean | Promise<boolean>);
   readonly id?: string | ((input: T) => string);
   /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
-  execute(input: T, call: ToolCallOptions): R;
+  execute(input: T, call: ToolContext): R;
   /** See {@link Tool.undo}. */
   readonly undo?: (result: Awaited<R>, key: string) => unknown;
 }
 
-/** Like `tool` of the AI SDK, with Triad's additions: the `key` of a call, `onDoubt`, `onError`, `undo`. For `turn.generate` and `turn.tools`. */
+/** Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call, `onDoubt`, `onError`, `undo`. For `turn.generate` and `turn.tools`. */
 export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool {
   return config as unknown as AnyTool;
 }

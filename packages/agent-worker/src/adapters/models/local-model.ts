@@ -6,23 +6,16 @@
  * - The same request gives the same answer: the context is cleared between requests, and the seed is fixed.
  * - A prompt that is too long is refused. The library would drop its beginning, and the agent would not know.
  */
+
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, extname } from "node:path";
 import { locks } from "node:worker_threads";
-import { type Json, messageOf, TriadError } from "@triad/protocol";
+import { messageOf, TriadError } from "@triad/protocol";
 import type { Model, ModelAnswer, ModelRequest } from "../../services/model.ts";
-import {
-  type Llama,
-  type LlamaChat,
-  type LlamaFunctions,
-  type LlamaHistoryItem,
-  type LlamaModel,
-  type LlamaSequence,
-  loadLlamaPackage,
-  notInstalled,
-} from "./llama-package.ts";
-import { callsOf, functionsOf, saidBefore } from "./local-tools.ts";
+import { type Llama, type LlamaChat, type LlamaModel, type LlamaSequence, loadLlamaPackage, notInstalled } from "./llama-package.ts";
+import { historyOf } from "./local-history.ts";
+import { callsOf, functionsOf } from "./local-tools.ts";
 
 /** For prompt and answer together. Less if the model was trained with less. */
 const CONTEXT_TOKENS_MAX = 4_096;
@@ -132,31 +125,6 @@ async function answer(
   } finally {
     await sequence.clearHistory();
   }
-}
-
-/** The library expects a last item for the answer: empty, or with what the model has said and called so far. */
-function historyOf({ system, prompt, messages, rounds = [] }: ModelRequest, functions: LlamaFunctions): readonly LlamaHistoryItem[] {
-  const said = messages === undefined ? [{ type: "user" as const, text: prompt }] : messages.map(itemOf);
-  const replied = rounds.findLastIndex(({ reply }) => reply !== undefined);
-  const before = rounds
-    .slice(0, replied + 1)
-    .flatMap((round): LlamaHistoryItem[] => [
-      { type: "model", response: saidBefore([round], functions) },
-      ...(round.reply === undefined ? [] : [{ type: "user" as const, text: round.reply }]),
-    ]);
-  return [
-    ...(system === undefined ? [] : [{ type: "system" as const, text: system }]),
-    ...said,
-    ...before,
-    { type: "model", response: saidBefore(rounds.slice(replied + 1), functions) },
-  ];
-}
-
-/** Converts a message of the AI SDK. Only its text parts are used. */
-function itemOf(message: Json): LlamaHistoryItem {
-  const { role, content } = message as { readonly role: string; readonly content: string | readonly { readonly text?: string }[] };
-  const text = typeof content === "string" ? content : content.map((part) => part.text ?? "").join("");
-  return role === "assistant" ? { type: "model", response: [text] } : { type: role === "system" ? "system" : "user", text };
 }
 
 function failed(message: string, retryable: boolean, cause?: unknown): TriadError {

@@ -3,13 +3,15 @@ import {
   type CommandResult,
   type EffectOutcome,
   errorFromBody,
+  type FactsDelta,
   type JournalEntry,
   limits,
   type TaskError,
-  type TriadError,
+  TriadError,
   type Usage,
   utf8Length,
 } from "@triad/protocol";
+import type { EffectCall } from "./effect-call.ts";
 import { UnstorableValue, valueToText } from "./stored-value.ts";
 
 /** How much of a value the log holds if the value is stored in chunks. */
@@ -21,29 +23,34 @@ const HASH_BYTES = 68;
 const SHORT_LENGTH = 100;
 
 /** If the result can't be stored, the call is still not made again. Its author gets an error that says what to return instead. */
-export function outcomeOf(name: string, returned: unknown): EffectOutcome {
+export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts">, returned: unknown): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
-    if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value };
+    const facts = own?.changes();
+    if (factBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
+      throw new TriadError("TRIAD_BODY_TOO_LARGE", `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`);
+    if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value, ...(facts === undefined ? {} : { facts }) };
     const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
     return {
       kind: "threw",
       error: { code: "TRIAD_BODY_TOO_LARGE", message, details: { isDone: true, bytes, bytesMax: limits.BODY_BYTES_MAX } },
     };
   } catch (error) {
-    if (!(error instanceof UnstorableValue)) throw error;
+    if (!(error instanceof UnstorableValue || error instanceof TriadError)) throw error;
     const message = `${happened}: ${error.message}. Return plain data instead`;
     return { kind: "threw", error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } } };
   }
 }
 
+const factBytes = (facts: FactsDelta | undefined): number => (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
+
 /** Tokens and cost of a model's answer, as reported by the code that asked the model. */
-export function usageOf(answer: unknown): { readonly usage?: Usage } {
-  const { tokensIn, tokensOut, costUsd } = answer as Partial<Usage>;
+export function usageOf(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
+  const { tokensIn, tokensOut, costUsd, fallback } = answer as Partial<Usage> & { readonly fallback?: string };
   if (tokensIn === undefined || tokensOut === undefined || costUsd === undefined) return {};
-  return { usage: { tokensIn, tokensOut, costUsd } };
+  return { usage: { tokensIn, tokensOut, costUsd }, ...(fallback === undefined ? {} : { fallback: fallback.slice(-512) }) };
 }
 
 /** Whether the call was made, although its record is an error. */
@@ -75,7 +82,7 @@ export class JournalRoom {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }
-    this.add(referenceBytes(bytes));
+    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? factBytes(outcome.facts) : 0));
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
     return { kept: { kind: "threw", error: shortened(outcome.error) }, bytes: referenceBytes(0), isApart: false };
   }
@@ -92,7 +99,7 @@ function referenceBytes(bytes: number): number {
 
 function bytesOf(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return utf8Length(JSON.stringify(outcome.error));
-  return utf8Length(outcome.value) + (outcome.body === undefined ? 0 : utf8Length(JSON.stringify(outcome.body)));
+  return utf8Length(outcome.value) + factBytes(outcome.facts) + (outcome.body === undefined ? 0 : utf8Length(JSON.stringify(outcome.body)));
 }
 
 /** Keeps the note that the call was made. */

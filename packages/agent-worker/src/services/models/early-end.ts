@@ -1,6 +1,7 @@
 /** Errors for answers that ended early. The same request would end the same way, so the step is not tried again. */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
+import type { CutShort, ModelAnswer } from "../model.ts";
 
 /** How much of an answer its error quotes. */
 const SAID_LENGTH_MAX = 500;
@@ -24,4 +25,22 @@ export function earlyEnd(thrown: unknown, model: string, last: LanguageModelV4Ge
   if (last.finishReason.unified !== "length") return undefined;
   const details = { retryable: false, cutShort: "length", answer: text.slice(0, SAID_LENGTH_MAX) };
   return new TriadError("TRIAD_MODEL_FAILED", `${model}: the answer was cut off; raise \`maxOutputTokens\``, details);
+}
+
+/** An empty answer is an error. */
+export function checkSaid(answer: ModelAnswer, model: string | undefined, outputTokensMax: number | undefined): void {
+  const { text, tokensOut, cutShort } = answer;
+  if (text.trim() !== "") return;
+  if (cutShort === "filter") throw withheld(model, text);
+  const of = `${model ?? "the model"}: the answer is empty`;
+  if (cutShort !== "length") throw new TriadError("TRIAD_MODEL_FAILED", of, { retryable: true });
+  const most = outputTokensMax === undefined ? "its own limit" : `\`outputTokensMax\` of ${outputTokensMax}`;
+  const message = `${of}: the model reached ${most} after ${tokensOut} tokens, before it wrote any text; raise \`outputTokensMax\``;
+  throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false });
+}
+
+/** For the log, if an answer is incomplete. */
+export function cutShortNote(cutShort: CutShort | undefined): string | undefined {
+  if (cutShort === "length") return "the model's answer was cut off; raise `outputTokensMax`, up to the model's own limit";
+  return cutShort && "the model's provider withheld the end of its answer";
 }

@@ -20,3 +20,5 @@ export function costOf({ tokensIn, tokensOut, tokensInCached = 0, tokensInCacheW
   const input = uncached * full + tokensInCached * cachedInputUsdPerMillion + tokensInCacheWrite * cacheWriteUsdPerMillion;
   return (input + tokensOut * outputUsdPerMillion) / 1e6;
 }
+
+export const FREE: Price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0 };

@@ -15,8 +15,9 @@ import type {
 import { withoutThoughts } from "../../core/index.ts";
 import { withoutFence } from "../calls/typed-answer.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { askCounted, checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
 import { jsonTextOf } from "./given-messages.ts";
+import { firstAnswer, type ListedModel } from "./model-list.ts";
 import type { TokenCounts } from "./price.ts";
 import { withinBudget } from "./prompt-results.ts";
 import { AnswerStream, collect } from "./stream-answer.ts";
@@ -28,8 +29,9 @@ export interface RecordedModelPorts extends ModelPorts {
   readonly label: string;
   /** Token budget of the whole prompt. Tool results are shortened to fit. */
   readonly promptTokens: number;
-  /** Loads the model on first use. @throws TriadError */
-  load(): Promise<LanguageModelV4>;
+  readonly models: readonly ListedModel[];
+  /** Loads a model on first use. @throws TriadError */
+  load(model: ListedModel): Promise<LanguageModelV4>;
   /** Turns a recorded answer into a stream. */
   replay(answer: LanguageModelV4GenerateResult): Promise<ReadableStream<LanguageModelV4StreamPart>>;
   /** Called with each answer, also with those of earlier starts. */
@@ -60,9 +62,10 @@ export function recordedModel(
       const options = withinBudget(asked, ports.promptTokens);
       const out = new AnswerStream();
       let isLive = false;
-      const answer = answered(options, ports, async (model, given) => {
+      const answer = answered(options, ports, async (model, given, began) => {
         isLive = true;
-        return collect((await model.doStream(given)).stream, out, isTyped(given));
+        const { stream } = await model.doStream(given);
+        return collect(ports.models.length === 1 ? stream : ReadableStream.from(watched(stream, began)), out, isTyped(given));
       });
       answer.then(
         async (recorded) => out.end(isLive ? undefined : await ports.replay(recorded)),
@@ -75,25 +78,34 @@ export function recordedModel(
 
 const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean => responseFormat?.type === "json";
 
-type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions) => Promise<LanguageModelV4GenerateResult>;
+type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions, began: () => void) => Promise<LanguageModelV4GenerateResult>;
 
-async function answered(options: LanguageModelV4CallOptions, ports: RecordedModelPorts, ask: Ask): Promise<Answer> {
-  ports.checkTools();
-  const answer = (await ports.effects.run(callOf(options, ports.label), async (key) => {
-    checkBudget(ports);
-    const headers = { ...options.headers, "idempotency-key": key };
-    const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
-    const once = async (): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
-      const { request: _request, response, ...said } = await ask(await ports.load(), { ...options, headers, abortSignal });
-      const { headers: _headers, body: _body, ...about } = response ?? {};
-      const { inputTokens, outputTokens } = said.usage;
-      const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
-      return { ...said, response: about, tokensIn, tokensOut: outputTokens.total ?? 0, tokensInCached, tokensInCacheWrite };
-    };
-    return askCounted(ports.label, once, ports);
-  })) as Answer;
-  ports.spend(answer);
-  ports.answered(answer);
+async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, began: () => void): AsyncGenerator<LanguageModelV4StreamPart> {
+  for await (const part of stream) {
+    began();
+    yield part;
+  }
+}
+
+async function answered(options: LanguageModelV4CallOptions, given: RecordedModelPorts, ask: Ask): Promise<Answer> {
+  given.checkTools();
+  const answer = (await given.effects.run(callOf(options, given.label), (key) =>
+    firstAnswer(given.models, given, async (model, ports, began) => {
+      const headers = { ...options.headers, "idempotency-key": key };
+      const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
+      const once = async (): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
+        const { request: _request, response, ...said } = await ask(await ports.load(model), { ...options, headers, abortSignal }, began);
+        const { headers: _headers, body: _body, ...about } = response ?? {};
+        const { inputTokens, outputTokens } = said.usage;
+        const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
+        return { ...said, response: about, tokensIn, tokensOut: outputTokens.total ?? 0, tokensInCached, tokensInCacheWrite };
+      };
+      const label = model.declared ?? ports.label;
+      return { ...(await askCounted(label, once, ports)), ...(label === ports.label ? {} : { fallback: label }) };
+    }),
+  )) as Answer;
+  given.spend(answer);
+  given.answered(answer);
   return answer;
 }
 

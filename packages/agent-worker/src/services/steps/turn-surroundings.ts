@@ -31,4 +31,6 @@ export interface TurnSurroundings {
 export interface TurnInTeam extends TurnSurroundings {
   /** The agents by name. */
   readonly team: ReadonlyMap<string, AgentDefinition>;
+  /** Warnings that this thread has given, with their agents. Each is given once. */
+  readonly warned: Set<string>;
 }

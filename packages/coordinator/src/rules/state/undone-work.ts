@@ -50,7 +50,7 @@ function undoneSteps(tx: StateReader, task: TaskRecord): readonly UndoneStep[] {
         .effects(task.id, n, k)
         .flatMap(factNames)
         .filter((name) => !undone.has(name));
-      steps.push({ n, sees, lasting, calls: effects.map((effect) => callText(agent, effect)) });
+      steps.push({ n, sees, lasting, calls: effects.map((effect) => `${callText(agent, effect)}. This was undone.`) });
     }
   }
   return steps;

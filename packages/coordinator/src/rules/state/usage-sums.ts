@@ -40,8 +40,13 @@ export function addUsageOfFailure(app: Application, member: Member, task: string
   addUsage(app, task, member, "", { ...NO_SUMS, failedAttempts: 1 });
 }
 
-export function addUsageOfCall(app: Application, member: Member, effect: EffectRecord, { task, usage, outcome }: EffectDone): void {
-  const model = effectKind(effect).work === "model" ? modelName(effect.input) : undefined;
+export function addUsageOfCall(
+  app: Application,
+  member: Member,
+  effect: EffectRecord,
+  { task, usage, outcome, fallback }: EffectDone,
+): void {
+  const model = effectKind(effect).work === "model" ? (fallback?.replace(/^.*#/s, "") ?? modelName(effect.input)) : undefined;
   if (model === undefined && usage === undefined) return;
   const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: outcome.kind === "threw" ? 1 : 0 };
   addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);

@@ -1,0 +1,145 @@
+/**
+ * Turns a history into the messages for one agent's model. Pure.
+ *
+ * - M1: An event always gives one reader the same messages. So the prompt only grows between two summaries, and the provider's cache serves it.
+ * - M2: A round is sent as it was, with its signed thoughts, only to the agent and the model that made it, and only while the agent has those tools. Providers
+ *   refuse anything else. All other readers get a note.
+ * - M3: Neither a user nor a tool can write the tag of a note.
+ */
+import { CLUSTER_VOICE, type Json, REFUSED } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import { beginningWithin, countTokens, fits } from "../../core/index.ts";
+import { messagesOf } from "../models/round-messages.ts";
+import { type Output, toldOf } from "../models/told-output.ts";
+import type { Entry, History, Round } from "./history.ts";
+
+export interface Reader {
+  readonly agent: string;
+  readonly model: string | undefined;
+  readonly tools: Readonly<Record<string, unknown>>;
+  /** The tokens that the history may have. */
+  readonly room: number;
+}
+
+/** The messages of one event. */
+export interface Part {
+  readonly seq: number;
+  readonly messages: readonly ModelMessage[];
+  readonly tokens: number;
+}
+
+/** The largest shares of the room. The newest event and a summary always fit together. */
+const EVENT_SHARE = 0.7;
+const SUMMARY_SHARE = 0.25;
+
+/** M3 */
+const plain = (text: string): string => text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
+
+export const note = (text: string): ModelMessage => ({ role: "user", content: `<triad>${plain(text)}</triad>` });
+
+const within = (text: string, tokensMax: number): string =>
+  fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
+
+/** What stands before the events: the summary, and a word about what is missing. */
+export function openingOf({ summary, isCut }: History, { room }: Reader): Part {
+  const texts = [
+    ...(summary === undefined ? [] : [within(summary, Math.floor(room * SUMMARY_SHARE))]),
+    ...(isCut ? ["Earlier messages are not shown."] : []),
+  ];
+  return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };
+}
+
+export function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
+  const refused = new Set(all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
+  const entries = all.filter(({ task, summary }) => !refused.has(task) && summary === undefined);
+  const tokensMax = Math.floor(reader.room * EVENT_SHARE);
+  return entries.flatMap((entry, i) => {
+    const cut = (text: string): string => (entry.tokens > tokensMax ? within(text, tokensMax) : text);
+    const before = entries[i - 1];
+    const said = messagesOfEntry(entry, before, entries[i + 1], reader, cut);
+    if (said.length === 0) return [];
+    const goesOn = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
+    const messages = goesOn ? [note("The work on an earlier message goes on."), ...said] : said;
+    return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
+  });
+}
+
+function messagesOfEntry(
+  entry: Entry,
+  before: Entry | undefined,
+  next: Entry | undefined,
+  reader: Reader,
+  cut: (text: string) => string,
+): readonly ModelMessage[] {
+  const { type, by, text, step, round } = entry;
+  if (round !== undefined) {
+    if (isOwn(entry, reader)) return messagesOf(round);
+    // An answer that was asked for again, or one that the next event has too.
+    return round.calls.length === 0 ? [] : [note(cut(callsOf(by, round)))];
+  }
+  if (text === "") return [];
+  if (type === "ended") {
+    // A newer message has taken over, and speaks for itself.
+    return text === "completed" || text.endsWith("TRIAD_INTERRUPTED") ? [] : [note(`The work on a message above ended early (${text}).`)];
+  }
+  if (by === CLUSTER_VOICE) return [note(cut(text))];
+  if (by === "user" && type !== "step") return [{ role: "user", content: plain(cut(text)) }];
+  const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
+  if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader)) return [];
+  // An answer to the user, or a question in the chat.
+  if (isAnswer || (type === "observed" && step > 0)) return [{ role: "assistant", content: cut(text) }];
+  return [note(`${by} said: ${JSON.stringify(cut(text))}`)];
+}
+
+/** M2 */
+function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
+  if (round === undefined || by !== agent || round.model !== model) return false;
+  const parts = (round.parts ?? []) as readonly { readonly type: string; readonly toolName?: string }[];
+  const used = [
+    ...round.calls.map(({ name }) => name),
+    ...parts.flatMap(({ type, toolName = "" }) => (type === "tool-call" ? [toolName] : [])),
+  ];
+  return used.every((name) => Object.hasOwn(tools, name));
+}
+
+/** Texts are quoted, so that none can pass for another line. */
+function callsOf(by: string, { text, calls, results, outputs = [], failed = [] }: Round): string {
+  const lines = calls.map(({ name, input }, i) => {
+    const output = (outputs[i] ?? undefined) as Output | undefined;
+    const result: Json = output === undefined ? (results[i] ?? null) : toldOf(output).text;
+    return `${by} called ${name}(${JSON.stringify(input)}). ${failed.includes(i) ? "It failed" : "Result"}: ${JSON.stringify(result)}`;
+  });
+  return [...(text === "" ? [] : [`${by} said: ${JSON.stringify(text)}`]), ...lines].join("\n");
+}
+
+/** The messages of these parts. Some providers refuse two user messages in a row, or a history that the user does not begin. */
+export function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
+  const all: ModelMessage[] = [];
+  for (const message of parts.flatMap(({ messages }) => messages)) {
+    const last = all.at(-1);
+    if (last === undefined && message.role !== "user") all.push(note("Earlier messages are not shown."));
+    if (last?.role === "user" && message.role === "user")
+      all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
+    else all.push(message);
+  }
+  return all;
+}
+
+export const tokensIn = (parts: readonly Part[]): number => parts.reduce((sum, { tokens }) => sum + tokens, 0);
+
+/** How many of the oldest parts must go so that the others fit. The newest one always stays. */
+export function tooOld(parts: readonly Part[], tokensMax: number): number {
+  let room = tokensMax;
+  const last = parts.findLastIndex(({ tokens }) => {
+    room -= tokens;
+    return room < 0;
+  });
+  return Math.max(0, Math.min(parts.length - 1, last + 1));
+}
+
+/** For a step that writes no summaries: the newest events that fit. */
+export function newestMessages(history: History, reader: Reader): ModelMessage[] {
+  const parts = partsOf(history, reader);
+  const first = tooOld(parts, reader.room - openingOf(history, reader).tokens);
+  return messagesIn([openingOf(first === 0 ? history : { ...history, isCut: true }, reader), ...parts.slice(first)]);
+}

@@ -1,0 +1,76 @@
+/** One call of an agent's model, inside an effect. */
+import type { Json } from "@triad/protocol";
+import { ThoughtFilter, withoutThoughts } from "../../core/index.ts";
+import type { ModelSettings } from "../../instructed-agent.ts";
+import type { Tool } from "../../turn.ts";
+import { asJson } from "../calls/tool-call.ts";
+import { recordedCall } from "../calls/tool-input.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../model.ts";
+import { askCounted, type ModelPorts } from "./ask-model.ts";
+import { firstAnswer, type ListedModel } from "./model-list.ts";
+
+export interface GenerationPorts extends ModelPorts {
+  /** The first of `models`. */
+  readonly declared: string | undefined;
+  readonly models: readonly ListedModel[];
+  readonly settings: ModelSettings | undefined;
+  /** For the prompt and all tool results together. */
+  readonly contextTokens: number;
+  /** A guardrail checks the answer first, so nothing is streamed. */
+  readonly holdsText: boolean;
+  emit(text: string): void;
+}
+
+export interface Asked {
+  readonly request: ModelRequest;
+  readonly stream: boolean;
+  /** Recorded together with the answer. */
+  readonly recorded?: object;
+}
+
+/** Returns the answer as JSON, because people read it in the log. @param askedOf what to ask a model of the agent's list */
+export function callModel(
+  tools: Readonly<Record<string, Tool>>,
+  given: GenerationPorts,
+  askedOf: (model: string | undefined) => Asked,
+): Promise<Json> {
+  return firstAnswer(given.models, given, async ({ declared, load }, ports, began) => {
+    // Includes loading the model, which the first call in a thread does.
+    const arrived = ports.waitFor(declared ?? "of its agent");
+    try {
+      const model = await load();
+      const { request, stream, recorded } = askedOf(declared);
+      const emit = (text: string): void => {
+        began();
+        ports.emit(text);
+      };
+      const ask = async (): Promise<ModelAnswer> => {
+        const answer = stream ? await streamed(model, request, { ...ports, emit }) : await model.generate(request, ports.signal());
+        return { ...answer, text: withoutThoughts(answer.text) };
+      };
+      const { calls, ...answer } = await askCounted(model.label, ask, ports, declared);
+      // `streamed` tells whoever reads the log later that people have seen the text.
+      const said = {
+        ...answer,
+        ...recorded,
+        ...(stream ? { streamed: true } : {}),
+        ...(declared === given.declared ? {} : { fallback: declared }),
+      };
+      if (calls === undefined) return asJson(said);
+      const toolOf = (name: string): Tool | undefined => (Object.hasOwn(tools, name) ? tools[name] : undefined);
+      return asJson({ ...said, calls: await Promise.all(calls.map((call) => recordedCall(call, toolOf(call.name)))) });
+    } finally {
+      arrived();
+    }
+  });
+}
+
+async function streamed(model: Model, request: ModelRequest, ports: GenerationPorts): Promise<ModelAnswer> {
+  const thoughts = new ThoughtFilter();
+  const say = (text: string): void => {
+    if (text !== "") ports.emit(text);
+  };
+  const answer = await model.stream(request, ports.signal(), (piece) => say(thoughts.pass(piece)));
+  say(thoughts.end());
+  return answer;
+}
