@@ -231,3 +231,66 @@ describe("the conversation of an undone booking", () => {
     expect([await cluster.settle("t"), cluster.task("t").output, cluster.facts("chat").room]).toEqual([true, "13", 13]);
   });
 });
+
+describe("two orders of one conversation", () => {
+  /** `booker` books the order, `scribe` repeats that in a fact, and `cashier` asks before it pays. */
+  function shop(paid: unknown[] = [], bank = { isDown: false }): SmallCluster {
+    const step: AgentConfig["step"] = async (turn) => {
+      const { order } = turn.facts;
+      if (turn.agent === "desk") return turn.finish();
+      if (turn.agent === "booker") return turn.handoff({ to: "scribe", facts: { booked: await hold(turn, new Set(), String(order)) } });
+      if (turn.agent === "scribe") return turn.handoff({ to: "cashier", facts: { letter: `${turn.facts.booked} is booked` } });
+      await turn.ask("Pay this order?");
+      if (bank.isDown) throw new Error("the bank is down");
+      return turn.finish({ output: await turn.effect("pay", {}, () => paid.push([order, turn.facts.letter])) });
+    };
+    return new SmallCluster(teamOf(["booker", "scribe", "cashier", "desk"], step, ONCE));
+  }
+  const order = (cluster: SmallCluster, task: string, what: string, to = "booker"): Promise<boolean> => {
+    cluster.open(task, "order", { conversation: "chat", facts: { order: what }, to });
+    return cluster.settle(task);
+  };
+
+  test.each([
+    ["a", "b"],
+    ["b", "a"],
+  ])("leave no fact behind if %s is cancelled before %s", async (...tasks) => {
+    const cluster = shop();
+    await order(cluster, "a", "lamp");
+    await order(cluster, "b", "sofa");
+    for (const task of tasks) {
+      cluster.apply({ type: "EndTask", task, status: "cancelled", assign: [] });
+      await cluster.settle(task);
+    }
+    expect(cluster.facts("chat")).toEqual({ order: "sofa" });
+  });
+
+  test("are not confused by a retry that keeps an approval", async () => {
+    const [paid, bank] = [[], { isDown: true }];
+    const cluster = shop(paid, bank);
+    await order(cluster, "t", "lamp");
+    for (const question of cluster.questions()) cluster.answer(question, '"yes"');
+    await cluster.settle("t");
+    await order(cluster, "other", "sofa", "desk");
+    bank.isDown = false;
+    expect([await retry(cluster), paid]).toEqual([true, [["lamp", "lamp is booked"]]]);
+  });
+});
+
+test("a failure is final if the step asks a person first, and then gives something back", async () => {
+  let tries = 0;
+  const cluster = await ran(async (turn) => {
+    await turn.effect("reserve", {}, () => undefined);
+    await turn
+      .effect("ship", {}, () => (++tries === 1 ? Promise.reject(new Error("no van")) : undefined))
+      .catch(async (error: unknown) => {
+        await turn.ask("Give it back?");
+        await turn.effect("give back", {}, () => undefined);
+        throw error;
+      });
+    return turn.finish({ output: "shipped" });
+  });
+  for (const question of cluster.questions()) cluster.answer(question, '"yes"');
+  await cluster.settle("t");
+  expect([await retry(cluster), cluster.task("t").status, tries]).toEqual([true, "failed", 1]);
+});

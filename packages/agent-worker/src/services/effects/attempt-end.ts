@@ -27,6 +27,8 @@ export class AttemptEnd {
   private readonly undoneBy = new Map<number, string>();
   /** Failure → what was called. */
   private readonly failedActions = new Map<number, string | undefined>();
+  /** Questions, sleeps and model calls with which the step met a failure. What it calls after their results still follows that failure. */
+  private readonly afterFailure = new WeakMap<EffectCall, number>();
   private readonly undoes = new Set<string>();
   private readonly does = new Set<string>();
   private hasDone = false;
@@ -41,7 +43,10 @@ export class AttemptEnd {
     this.failedLast.clear();
     this.answeredLast.clear();
     const action = actionOf(call);
-    if (action === undefined) return;
+    if (action === undefined) {
+      if (this.lastFailure !== undefined) this.afterFailure.set(call, this.lastFailure);
+      return;
+    }
     for (const [n, undo] of this.undoneBy) if (undo.startsWith(AGENT) && this.failedActions.get(n) === action) this.undoneBy.delete(n);
     const { lastFailure } = this;
     const isOther = action.startsWith(AGENT) ? action !== this.failedActions.get(lastFailure ?? 0) : !this.does.has(action);
@@ -76,7 +81,7 @@ export class AttemptEnd {
   /** The step's code is about to get a result. */
   deliversResult(n: number, call: EffectCall): void {
     const { work } = kindOf(call);
-    this.lastFailure = undefined;
+    this.lastFailure = this.afterFailure.get(call);
     this.hasDone ||= actionOf(call) !== undefined;
     if (work !== "model") return;
     this.hasAnswers = true;

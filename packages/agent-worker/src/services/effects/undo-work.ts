@@ -11,6 +11,7 @@ import { type Dispatch, limits, TriadError } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
 import { failureOf } from "../results/step-failure.ts";
 import { type EffectCall, effectKey, type StepJournal } from "./effect-call.ts";
+import { wasMade } from "./effect-outcome.ts";
 import { recordToError } from "./thrown-error.ts";
 import { isUncertain } from "./uncertain-outcome.ts";
 
@@ -104,6 +105,7 @@ export class UndoWork {
     const undo = reached?.call.undo;
     if (reached === undefined || undo === undefined) return "the code does not make this call any more, or has no `undo` for it";
     const { call, invoke, delivered } = reached;
+    if (record.outcome !== undefined && wasMade(record.outcome)) return "it has happened, but its result could not be stored";
     // U2. A leader of the previous release does not say which key the call had.
     if (delivered === undefined && (call.onDoubt !== "sameKey" || (this.dispatch.level ?? 0) < 3))
       return "it may have happened, and has no result";

@@ -30,12 +30,16 @@ export interface FactProvenance {
   readonly agent: string;
 }
 
-/** Returns the conversation with the merged facts. Returns undefined and writes nothing if they would exceed the limits. */
+/**
+ * Returns the conversation with the merged facts. Returns undefined and writes nothing if they would exceed the limits.
+ * @param origins for values that come back after an undo: who had set them
+ */
 export function mergeFacts(
   app: Application,
   conversation: ConversationRecord,
   delta: FactsDelta,
   provenance: FactProvenance,
+  origins?: ReadonlyMap<string, Fact | null>,
 ): ConversationRecord | undefined {
   let bytes = conversation.factBytes;
   let names = conversation.factNames;
@@ -56,7 +60,7 @@ export function mergeFacts(
     }
     bytes += factBytes(name, value);
     names++;
-    changes.push([key, { value, version: (before?.version ?? 0) + 1, ...provenance }]);
+    changes.push([key, { ...provenance, ...origins?.get(name), value, version: (before?.version ?? 0) + 1 }]);
   }
   if (bytes > limits.FACTS_BYTES_MAX || names > limits.FACT_NAMES_MAX) return undefined;
   for (const [key, fact] of changes) {
