@@ -1,6 +1,7 @@
 /** Assigns steps to workers, and takes assignments away. Fences are created only here. */
 import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { pinStart } from "./pinned-view.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "./records.ts";
 
 /** A member that waits for its first assignment. */
@@ -71,7 +72,7 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Ass
     state: "assigned",
     agent: pick.agent,
     start: member.start + 1,
-    sees: member.sees ?? app.tx.conversation(task.conversation)?.events ?? 0,
+    sees: pinStart(app, task, member),
     retryAt: 0,
     fence,
     worker: pick.worker,

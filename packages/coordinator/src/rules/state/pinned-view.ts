@@ -5,9 +5,11 @@
  * The step's own questions in the chat, and their answers, are added. A step whose first effect was recorded by an earlier release sees the newest facts and
  * events, because its records were made with them.
  */
-import type { Facts } from "@triad/protocol";
+import { effectKind, type Facts } from "@triad/protocol";
+import type { Application } from "./application.ts";
 import { changesSince, factsAt } from "./facts.ts";
-import type { ConversationRecord, TaskRecord } from "./records.ts";
+import { journalOf, type Place, putJournal } from "./journal.ts";
+import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 export interface PinnedView {
@@ -44,4 +46,27 @@ export function viewOf(tx: StateReader, task: TaskRecord, member: number): Pinne
     return Object.fromEntries([...then, ...Object.entries(factsAt(tx, conversation, sees)).filter(([name]) => isOwn.has(name))]);
   };
   return { conversation, isPinned: pin !== undefined, isMixed: sees !== first, sees, answered, facts };
+}
+
+export const isInRounds = (tx: StateReader, { strategy }: TaskRecord, agent: string): boolean =>
+  strategy.kind === "single" && tx.agent(agent)?.manifest.instructed === "rounds";
+
+function lastModelCall(tx: StateReader, { task, step, member }: Place): EffectRecord | undefined {
+  return tx.effects(task, step, member).findLast((effect) => effectKind(effect).operation === "chat");
+}
+
+/**
+ * The last event that a member sees in the start that begins now. A round is pinned only once its model has answered. Other tasks may have paid since it
+ * failed, and a model that is asked anew must know that.
+ */
+export function pinStart(app: Application, task: TaskRecord, { member, agent, sees, start }: Member): number {
+  const newest = app.tx.conversation(task.conversation)?.events ?? 0;
+  if (start === 0 || agent === null || task.step === null || task.undoing !== undefined || !isInRounds(app.tx, task, agent))
+    return sees ?? newest;
+  const place = { task: task.id, step: task.step.n, member };
+  const call = lastModelCall(app.tx, place);
+  if (call?.outcome?.kind === "returned" && call.again !== true) return sees ?? newest;
+  const { redone: _, ...journal } = journalOf(app.tx, place);
+  if (journal.sees !== undefined) putJournal(app, place, { ...journal, sees: newest });
+  return newest;
 }
