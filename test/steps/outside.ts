@@ -47,8 +47,11 @@ export class Outside {
     return `done ${sumOf(label) % 7}`;
   }
 
-  undoes(label: string): void {
-    this.ledger.delete(label);
+  /** @param key undoes only what was done with it */
+  undoes(label: string, key?: string): void {
+    const keys = this.ledger.get(label);
+    if (key !== undefined) keys?.delete(key);
+    if (key === undefined || keys?.size === 0) this.ledger.delete(label);
   }
 
   /** A person who is asked to undo a deed does so. */

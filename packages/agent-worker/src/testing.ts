@@ -67,6 +67,7 @@ export type {
   EffectRun,
   EffectStandIn,
   ModelScript,
+  RoundRun,
   SaidBefore,
   ScriptedAnswer,
   ScriptedModel,

@@ -2,6 +2,7 @@
  * Runs one attempt of a step on a cluster in memory. The cluster is put where the test says, and is stopped when the attempt has ended.
  *
  * - If the step asked a person, it is replayed with the answer. Recorded effects are not called again.
+ * - An agent with instructions makes its rounds until it answers, hands off, fails or waits.
  * - A step that called something runs once more from its records (second-run.ts).
  */
 import { journalAfter, placeStep } from "@triad/coordinator/memory";
@@ -15,7 +16,7 @@ import type { StepOutcome } from "../services/ports.ts";
 import { givenStep } from "./given-transcript.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 import { differenceOf, replayed } from "./second-run.ts";
-import type { StepGiven, StepRun } from "./step-run.ts";
+import type { RoundRun, StepGiven, StepRun } from "./step-run.ts";
 import { questionText, TestCluster } from "./test-cluster.ts";
 import type { TestAdapters } from "./test-models.ts";
 
@@ -28,23 +29,23 @@ interface Last {
 
 /** See testing.ts. */
 export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
-  if (!team.agents.some(({ name }) => name === agent))
-    return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)) };
+  const definition = team.agents.find(({ name }) => name === agent);
+  if (definition === undefined) return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)) };
   watchTransientValues();
-  const attempt = new Attempt(adapters, team, given);
-  const { cluster, standIns, starts, warnings } = attempt.test;
-  placeStep(cluster.leader, givenStep(agent, given));
+  const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
+  const { cluster, standIns, warnings } = attempt.test;
+  placeStep(cluster.leader, givenStep(definition, given));
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
-  const { prompts, modelRequests, effects: called, deltas } = starts.at(-1) ?? NOTHING;
   const { warning, unused } = standIns;
   // The real call has been made, so the author must learn of it even if the test passes.
   if (warning !== undefined) process.emitWarning(`runStep: ${warning}`, { code: "TRIAD_STAND_IN_UNKNOWN" });
+  const ended = { ...NOTHING, ...endOf(checkedHandoff(team, outcome), attempt.question) };
   const run: StepRun = {
-    ...{ ...NOTHING, prompts, modelRequests, effects: called, deltas, toolCalls: starts.flatMap(({ toolCalls }) => toolCalls) },
+    ...withRounds(ended, attempt.rounds),
+    ...attempt.seen,
     ...{ warnings: [...warnings, ...(warning === undefined ? [] : [warning])], unusedStandIns: unused },
     ...{ journal: effects.map((entry) => withWholeText(cluster, entry)), openEffects },
-    ...endOf(checkedHandoff(team, outcome), attempt.question),
   };
   if (given.secondRun === false || effects.length === 0) return run;
   // A call that has ended this attempt is made again only in the next one.
@@ -55,12 +56,16 @@ export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, 
 
 class Attempt {
   readonly test: TestCluster;
+  readonly rounds: RoundRun[];
   private readonly given: StepGiven;
+  private readonly isInRounds: boolean;
   private last: Last | undefined;
   private isOver = false;
 
-  constructor(adapters: TestAdapters, team: TeamDefinition, given: StepGiven) {
+  constructor(adapters: TestAdapters, team: TeamDefinition, given: StepGiven, isInRounds: boolean) {
     this.given = given;
+    this.isInRounds = isInRounds;
+    this.rounds = [...(given.after?.rounds ?? [])];
     this.test = new TestCluster(adapters, team, given, {
       isAlone: true,
       declared: { negotiation: withoutStatistics(team.negotiation) },
@@ -72,6 +77,19 @@ class Attempt {
   get question(): string | undefined {
     const asked = this.test.cluster.leader.waiting().find(({ isSleep }) => !isSleep);
     return asked && questionText(asked);
+  }
+
+  /** A replay passes the same calls again, so only the last start of each step counts. But it asks no model and runs no tool again. */
+  get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
+    const { starts } = this.test;
+    const last = starts.filter(({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step);
+    return {
+      prompts: last.flatMap(({ prompts }) => prompts),
+      modelRequests: (this.isInRounds ? starts : last).flatMap(({ modelRequests }) => modelRequests),
+      effects: last.flatMap(({ effects }) => effects),
+      toolCalls: starts.flatMap(({ toolCalls }) => toolCalls),
+      deltas: last.flatMap(({ deltas }) => deltas),
+    };
   }
 
   async run(): Promise<Last> {
@@ -100,7 +118,7 @@ class Attempt {
       Math.max(1, sent.eventsTotal - limits.DISPATCH_EVENTS_MAX + 1),
       sent.eventsTotal,
     );
-    const dispatch = { ...sent, requires, events, ...joined };
+    const dispatch = { ...sent, requires, events, ...joined, ensemble: this.isInRounds && joins !== undefined };
     this.last = { dispatch, begin: { atMs: Date.now(), drawn: drawnSoFar() }, outcome: { kind: "aborted", serviceMs: 0 } };
     return dispatch;
   }
@@ -108,6 +126,11 @@ class Attempt {
   /** The leader must learn of a failure, because it marks the calls that the next attempt makes again. */
   private ended({ fence }: Dispatch, outcome: StepOutcome): boolean {
     if (this.last?.dispatch.fence === fence) this.last.outcome = outcome;
+    if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
+      const { round = "", goesOn, facts, usage } = outcome;
+      this.rounds.push({ round, goesOn, facts, usage });
+      return true;
+    }
     this.isOver ||= outcome.kind === "finished" || outcome.kind === "failed";
     return outcome.kind !== "finished";
   }
@@ -124,6 +147,15 @@ function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntr
   if (entry.outcome.kind !== "returned" || entry.outcome.body === undefined) return entry;
   const { body, ...outcome } = entry.outcome;
   return { ...entry, outcome: { ...outcome, value: cluster.textOf(body) } };
+}
+
+/** Facts and usage are those of all rounds. */
+function withRounds(run: StepRun, rounds: readonly RoundRun[]): StepRun {
+  if (rounds.length === 0) return run;
+  const all = [...rounds, run];
+  const sum = (name: keyof StepRun["usage"]): number => all.reduce((total, { usage }) => total + usage[name], 0);
+  const usage = { tokensIn: sum("tokensIn"), tokensOut: sum("tokensOut"), costUsd: sum("costUsd") };
+  return { ...run, rounds, usage, facts: Object.assign({}, ...all.map(({ facts }) => facts)) };
 }
 
 function failure(code: ErrorCode, message: string): StepOutcome {
@@ -143,16 +175,25 @@ function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome
 }
 
 const NOTHING: Omit<StepRun, "outcome"> = {
-  ...{ output: "", facts: {}, quality: undefined, to: undefined, requires: undefined, error: undefined, question: undefined },
+  ...{
+    output: "",
+    facts: {},
+    quality: undefined,
+    to: undefined,
+    requires: undefined,
+    error: undefined,
+    question: undefined,
+    refusal: undefined,
+  },
   ...{ prompts: [], modelRequests: [], effects: [], toolCalls: [], deltas: [], warnings: [], unusedStandIns: [] },
-  ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, journal: [], openEffects: [] },
+  ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, rounds: [], journal: [], openEffects: [] },
 };
 
 function endOf(outcome: StepOutcome, question?: string): Pick<StepRun, "outcome"> & Partial<StepRun> {
   if (outcome.kind === "finished") {
-    const { output, facts, quality, usage, next } = outcome;
+    const { output, facts, quality, usage, next, refusal } = outcome;
     const handoff = next.kind === "handoff" ? { outcome: next.kind, to: next.to, requires: next.requires } : {};
-    return { outcome: "finished", output, facts, quality, usage, ...handoff };
+    return { outcome: "finished", output, facts, quality, usage, refusal, ...handoff };
   }
   if (outcome.kind !== "failed") return { outcome: "waiting", question };
   const { error, terminal, stack } = outcome;

@@ -1,5 +1,5 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
-import type { JournalEntry, Json, OpenEffect, Requirements } from "@triad/protocol";
+import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
 import type { ModelAnswer, ModelRequest, ToolCall } from "../services/model.ts";
 import type { ToolCallOptions } from "../turn.ts";
 import type { RecordedAnswers } from "./recorded-answers.ts";
@@ -46,6 +46,8 @@ export interface StandIns {
 
 export interface StepGiven extends StandIns {
   readonly input: string;
+  /** The person for whom the task is done. */
+  readonly user?: string;
   /** Facts of the conversation, in addition to those that `transcript` sets. */
   readonly facts?: Readonly<Record<string, Json>>;
   /** Oldest first. */
@@ -90,6 +92,13 @@ export interface ToolRun {
   readonly error: unknown;
 }
 
+/** A round of a model after which its agent went on. */
+export interface RoundRun extends Pick<StepRun, "facts" | "usage"> {
+  /** In the form in which a transcript has it. */
+  readonly round: string;
+  readonly goesOn: "round" | "summary";
+}
+
 export interface StepRun {
   /** `waiting`: a person must answer `question`. */
   readonly outcome: "finished" | "handoff" | "failed" | "waiting";
@@ -103,6 +112,8 @@ export interface StepRun {
   /** Why the step failed. `terminal`: it would not be tried again. */
   readonly error: { readonly code: string; readonly message: string; readonly terminal: boolean; readonly stack?: string } | undefined;
   readonly question: string | undefined;
+  /** What a guardrail has refused: the message, or the answer. */
+  readonly refusal: Refusal | undefined;
   /** Results of `turn.prompt()`. The requests to the model are in `modelRequests`. */
   readonly prompts: readonly string[];
   readonly modelRequests: readonly ModelRequest[];
@@ -115,6 +126,8 @@ export interface StepRun {
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];
   readonly usage: { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number };
+  /** The rounds before the last one, for the `after` option of a later run. */
+  readonly rounds: readonly RoundRun[];
   /** Recorded effects, for the `after` option of a later run. */
   readonly journal: readonly JournalEntry[];
   /** Effects with an unknown outcome, for the `after` option of a later run. */

@@ -14,6 +14,8 @@ export interface JournalWatch {
   readonly standIns: StandIns;
   readonly effects: EffectRun[];
   readonly toolCalls: ToolRun[];
+  /** The tools with which the agent calls others. `calls` has their stand-ins. */
+  readonly agentTools: readonly string[];
   /** Stops the test. */
   fail(error: unknown): void;
 }
@@ -56,6 +58,7 @@ export class WatchedJournal extends EffectJournal {
   aroundTool(...[tool, options, execute]: Parameters<NonNullable<StepJournal["aroundTool"]>>): unknown {
     const { input } = tool;
     const name = TOOL_PREFIX + tool.name;
+    if (this.watch.agentTools.includes(tool.name) && this.watch.standIns.named(name) === undefined) return execute();
     const standIn = this.watch.standIns.ofDeed(name);
     const seen: Writable<ToolRun> = { agent: this.agent, name: tool.name, input, result: undefined, error: undefined };
     const call = async (): Promise<unknown> => {
