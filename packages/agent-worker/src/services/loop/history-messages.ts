@@ -32,6 +32,8 @@ export interface Part {
 const EVENT_SHARE = 0.7;
 const SUMMARY_SHARE = 0.25;
 
+const GOES_ON = "The work on an earlier message goes on.";
+
 /** M3 */
 const plain = (text: string): string => text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
 
@@ -53,15 +55,18 @@ export function partsOf({ entries: all }: History, reader: Reader): readonly Par
   const refused = new Set(all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
   const entries = all.filter(({ task, summary }) => !refused.has(task) && summary === undefined);
   const tokensMax = Math.floor(reader.room * EVENT_SHARE);
-  return entries.flatMap((entry, i) => {
+  const parts = entries.flatMap((entry, i) => {
     const cut = (text: string): string => (entry.tokens > tokensMax ? within(text, tokensMax) : text);
     const before = entries[i - 1];
     const said = messagesOfEntry(entry, before, entries[i + 1], reader, cut);
     if (said.length === 0) return [];
     const goesOn = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
-    const messages = goesOn ? [note("The work on an earlier message goes on."), ...said] : said;
+    const messages = goesOn ? [note(GOES_ON), ...said] : said;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
+  // A retried task comes after the answer to a later message. Providers refuse a history that ends with an answer, or continue it.
+  const last = entries.at(-1);
+  return last?.type === "ended" ? [...parts, { seq: last.seq + 1, messages: [note(GOES_ON)], tokens: 0 }] : parts;
 }
 
 function messagesOfEntry(
