@@ -30,29 +30,33 @@ export function withCalls(
   if (app.tx.agent(agent)?.manifest.instructed === undefined) return conversation;
   const effects = app.tx
     .effects(id, step.n, 0)
-    .filter((effect) => isShown(effect) && effect.undone !== true && effect.undoes === undefined);
+    .filter((effect, i, all) => isShown(effect, all.slice(i + 1)) && effect.undone !== true && effect.undoes === undefined);
   const lengthMax = Math.floor(RESULTS_LENGTH_MAX / Math.min(CALLS_SHOWN, effects.length));
   const calls = effects.map((effect) => lineOf(agent, effect, lengthMax));
   return calls.length === 0 ? conversation : withNote(app, conversation, { task: id, step: step.n, heading, calls, facts: {} });
 }
 
-/** Calls of tools and of agents, and approvals that a person has not given. */
-function isShown({ name, call, toolCall, question, outcome }: EffectRecord): boolean {
-  if (toolCall !== undefined && question !== null) return outcome === null || (outcome.kind === "returned" && outcome.value === '"no"');
+/** Calls of tools and of agents, and approvals after which no tool was called. */
+function isShown({ name, call, toolCall, question }: EffectRecord, later: readonly EffectRecord[]): boolean {
+  if (toolCall !== undefined && question !== null) return !later.some((effect) => effect.toolCall === toolCall);
   return name.startsWith(TOOL_PREFIX) || call !== undefined;
 }
 
 function lineOf(agent: string, effect: EffectRecord, lengthMax: number): string {
   const { question, outcome, doubt } = effect;
   if (question !== null) {
-    const answer = outcome === null ? "There is no answer yet, so the tool was not called." : "The answer was no.";
-    return `${agent} asked a person: ${cut(question, INPUT_LENGTH_MAX)} ${answer}`;
+    return `${agent} asked a person: ${cut(question, INPUT_LENGTH_MAX)} ${answerOf(effect)}`;
   }
   const call = callText(agent, effect);
   if (outcome?.kind === "returned")
     return `${call}. Result: ${cut(outcome.body === undefined ? outcome.value : `${outcome.body.head}…`, lengthMax)}`;
   if (outcome === null || doubt === true) return `${call}. It has no result, and may have happened.`;
   return `${call}. It failed: ${JSON.stringify(cut(outcome.error.message, lengthMax))}`;
+}
+
+function answerOf({ outcome }: EffectRecord): string {
+  if (outcome?.kind !== "returned") return "There is no answer yet, so the tool was not called.";
+  return outcome.value === '"no"' ? "The answer was no." : "The person allowed it, but the tool was not called yet.";
 }
 
 export interface CallNote {
