@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { defineTeam, defineTool } from "../src/index.ts";
-import { type Reply, runStep, type ScriptedAnswer, testConversation } from "../src/testing.ts";
+import { type Reply, runStep, type ScriptedAnswer, type TestConversation, testConversation } from "../src/testing.ts";
 
 /** The real calls. */
 let world: string[] = [];
@@ -78,6 +78,35 @@ describe("a conversation", () => {
     const chat = testConversation(team, { model: [FIND, HOLD] });
     await chat.say("3A", { to: "seats" });
     expect([(await chat.cancel()).status, world, chat.facts]).toEqual(["cancelled", ["find", "undo find"], {}]);
+  });
+});
+
+describe("a model that works beside other tasks of its conversation", () => {
+  const lastRead = (chat: TestConversation): string => JSON.stringify(chat.modelRequests.at(-1)?.messages);
+
+  test("reads in a retry what a later message has done, and is asked to go on", async () => {
+    const chat = testConversation(team, { model: ["", "", "", FIND, "It is LH7.", "Nothing is left to do."] });
+    expect((await chat.say("My trip, please.")).status).toBe("failed");
+    await chat.say("Hello?");
+    expect((await chat.retry()).output).toBe("Nothing is left to do.");
+    expect(lastRead(chat)).toContain("It is LH7.");
+    expect(chat.modelRequests.at(-1)?.messages?.at(-1)).toMatchObject({ role: "user" });
+  });
+
+  test("reads after its approval which call a later message waits with", async () => {
+    const chat = testConversation(team, { model: [HOLD, calling("holdSeat", { seat: "9C" }), "3A is yours."] });
+    const first = await chat.say("One seat.", { to: "seats" });
+    await chat.say("And another.");
+    await chat.answer("yes", first);
+    expect(lastRead(chat)).toContain("9C");
+  });
+
+  test("reads of a call that was approved, but not made", async () => {
+    const chat = testConversation(team, { model: [HOLD, "Hello."] });
+    await chat.say("One seat.", { to: "seats" });
+    await Promise.all([chat.answer("yes"), chat.cancel()]);
+    await chat.say("Hello?");
+    expect([lastRead(chat), world]).toEqual([expect.stringMatching(/3A.*allowed it, but the tool was not called/), []]);
   });
 });
 

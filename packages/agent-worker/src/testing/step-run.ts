@@ -1,7 +1,7 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
+import type { ToolContext } from "../define-tool.ts";
 import type { ModelAnswer, ModelRequest, ToolCall } from "../services/model.ts";
-import type { ToolCallOptions } from "../turn.ts";
 import type { RecordedAnswers } from "./recorded-answers.ts";
 
 /** A message in the conversation before the step. */
@@ -29,7 +29,7 @@ export type ModelScript =
   | ((request: ModelRequest, asker: { readonly agent: string }) => ScriptedAnswer | Promise<ScriptedAnswer>);
 
 /** Runs instead of the function of a call. @param tool for a tool: what its `execute` would get besides the input */
-export type EffectStandIn = (input: unknown, key: string, tool?: ToolCallOptions) => unknown;
+export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) => unknown;
 
 /** What a test puts in place of the world. */
 export interface StandIns {

@@ -1,5 +1,6 @@
 /** The journal of a step in a test. It runs stand-ins in place of the step's own functions, and notes the calls. */
 import { type Dispatch, OWN_CALL, TOOL_PREFIX } from "@triad/protocol";
+import type { ToolContext } from "../define-tool.ts";
 import { questionIn } from "../services/calls/tool-question.ts";
 import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../services/effects/effect-call.ts";
 import { EffectJournal } from "../services/effects/effect-journal.ts";
@@ -63,7 +64,7 @@ export class WatchedJournal extends EffectJournal {
     const seen: Writable<ToolRun> = { agent: this.agent, name: tool.name, input, result: undefined, error: undefined };
     const call = async (): Promise<unknown> => {
       this.watch.toolCalls.push(seen);
-      return standIn === undefined ? execute() : standIn(input, options.key ?? "", options);
+      return standIn === undefined ? execute() : standIn(input, options.key, options as ToolContext);
     };
     const run = (): Promise<unknown> => noted(call(), seen);
     return standIn === undefined ? this.asWritten(name, tool.tool.effect === false ? "unrecorded tool" : "tool", run) : run();
