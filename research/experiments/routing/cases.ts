@@ -1,6 +1,6 @@
 /**
  * Teams and sentences from three public data sets, which are read in place. The router's settings were chosen on other sentences than those tested here:
- * on CLINC150's `train`, and on every other row of Banking77. Schema-Guided Dialogue was not used for that at all.
+ * on CLINC150's `train`, and on every other row of Banking77. Of Schema-Guided Dialogue, every eighth dialogue was used for the bonus of the last agent.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -23,11 +23,14 @@ export interface Trial {
   readonly taught?: { readonly by: "agent" | "quality"; readonly sentences: readonly Sentence[] };
   readonly tested: readonly Sentence[];
   readonly outOfScope?: readonly Sentence[];
+  /** `tested` holds whole conversations in their order. The agent before is then the one that was chosen, right or wrong. */
+  readonly keepsOwnChoices?: boolean;
 }
 
 /** The test sentences are dealt into this many parts, one for each seed. */
 export const PARTS = 6;
 const PART_MAX = 500;
+const DIALOGUES_MAX = 60;
 const TAUGHT = 1_000;
 const FILES = {
   clinc: "clinc150/dev/clinc_dev.json",
@@ -52,7 +55,7 @@ function shuffled<T>(items: readonly T[], seed: number): readonly T[] {
   return placed.sort((a, b) => a.place - b.place).map(({ item }) => item);
 }
 
-const partOf = (all: readonly Sentence[], seed: number): readonly Sentence[] =>
+const partOf = <T>(all: readonly T[], seed: number): readonly T[] =>
   shuffled(all, 0)
     .filter((_, i) => i % PARTS === seed - 1)
     .slice(0, PART_MAX);
@@ -110,7 +113,7 @@ interface Dialogue {
 const domainOf = (service: string): string => service.replace(/_\d+$/, "");
 
 /** A service's description is the agent's prompt, and its intents are the tools. */
-function sgd(seed: number, turns: "first" | "all"): Trial {
+function sgd(seed: number, turns: "first" | "own" | "corrected"): Trial {
   const domains = Map.groupBy(JSON.parse(read(FILES.services)) as Service[], (service) => domainOf(service.service_name));
   const agents = [...domains].map(([domain, services]) => {
     const tools = services
@@ -118,17 +121,13 @@ function sgd(seed: number, turns: "first" | "all"): Trial {
       .map(({ name, description }) => [name, { description, inputSchema: {}, execute: () => null }]);
     return agentOf(domain, services.map(({ description }) => description).join("\n"), { tools: Object.fromEntries(tools) });
   });
-  const sentences = read(FILES.dialogues)
+  const dialogues = read(FILES.dialogues)
     .trim()
     .split("\n")
-    .flatMap((line) => userTurns(JSON.parse(line) as Dialogue));
-  return {
-    agents,
-    tested: partOf(
-      sentences.filter(({ before }) => turns === "all" || before === undefined),
-      seed,
-    ),
-  };
+    .map((line) => userTurns(JSON.parse(line) as Dialogue));
+  if (turns === "first") return { agents, tested: partOf(dialogues, seed).map(([first]) => first!) };
+  const unseen = dialogues.filter((_, i) => i % 8 !== 0);
+  return { agents, tested: partOf(unseen, seed).slice(0, DIALOGUES_MAX).flat(), keepsOwnChoices: turns === "own" };
 }
 
 function userTurns({ turns }: Dialogue): readonly Sentence[] {
@@ -148,6 +147,10 @@ function userTurns({ turns }: Dialogue): readonly Sentence[] {
 export const PROMPTS = "CLINC150, prompts";
 export const CORRECTED = "CLINC150, prompts, 1,000 corrections";
 const SERVICES = "SGD, first turns";
+export const CONVERSATIONS = "SGD, conversations";
+const HANDED_OFF = "SGD, corrected conversations";
+/** The cases in which a message has one before it. */
+export const WITH_TURNS: readonly string[] = [CONVERSATIONS, HANDED_OFF];
 /** The cases in which language models take part. */
 export const WITH_MODELS: readonly string[] = [PROMPTS, CORRECTED, "Banking77, names, 3 examples", SERVICES];
 
@@ -175,5 +178,6 @@ export const CASES: ReadonlyMap<string, Case[1]> = new Map([
   ...[3, 10, 25].map((n): Case => [`Banking77, ${n} examples`, (seed) => byExamples(banking(0), banking(1), n, seed)]),
   ["Banking77, names, 3 examples", bankingByNames],
   [SERVICES, (seed) => sgd(seed, "first")],
-  ["SGD, all turns", (seed) => sgd(seed, "all")],
+  [CONVERSATIONS, (seed) => sgd(seed, "own")],
+  [HANDED_OFF, (seed) => sgd(seed, "corrected")],
 ]);

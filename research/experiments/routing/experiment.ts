@@ -6,8 +6,8 @@ import type { Model } from "../../../packages/agent-worker/src/services/model.ts
 import { TeamVectors } from "../../../packages/agent-worker/src/services/models/team-vectors.ts";
 import { UsageError } from "../../shared/usage-error.ts";
 import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions } from "../harness/experiment.ts";
-import { type Arm, byChance, byLetters, byMeaning, byTriage, Chooser } from "./arms.ts";
-import { CASES, hashOfData, missingFiles, PARTS, PROMPTS, type Sentence, type Trial, WITH_MODELS } from "./cases.ts";
+import { type Arm, byChance, byLetters, byMeaning, byStaying, byTriage, Chooser } from "./arms.ts";
+import { CASES, hashOfData, missingFiles, PARTS, PROMPTS, type Sentence, type Trial, WITH_MODELS, WITH_TURNS } from "./cases.ts";
 import { type Counts, RECORDED, type Setup, summariseRouting } from "./summary.ts";
 
 /** Language models get only the first sentences of each part. A tenth as many are out of scope. */
@@ -36,6 +36,7 @@ function plan({ seeds, flags }: PlanOptions): Plan {
       ...(["chance", "hashing", "built-in"] as const).map((way) => ({ case: name, way, model: "", sample: 0 })),
       ...listOf("embedding").map((model): Setup => ({ case: name, way: "embedding", model, sample: 0 })),
     ]),
+    ...WITH_TURNS.map((name): Setup => ({ case: name, way: "never switching", model: "", sample: 0 })),
     ...WITH_MODELS.flatMap((name) => sideBySide(name, RECORDED, name.startsWith(PROMPTS) ? SAMPLE.prompts : SAMPLE.others)),
     ...listOf("model").flatMap((model, i) => sideBySide(PROMPTS, model, SAMPLE.real).slice(i === 0 ? 0 : 1)),
   ];
@@ -61,7 +62,7 @@ class RoutingRunner implements CellRunner {
     const sentences = sample === 0 ? [...tested, ...outOfScope] : [...tested.slice(0, sample), ...outOfScope.slice(0, sample / 10)];
     try {
       const values: Counts = {
-        ...(await count(arm, sentences)),
+        ...(await count(arm, sentences, trial)),
         agents: trial.agents.length,
         calls: chooser?.calls ?? 0,
         tokens: chooser?.tokens ?? 0,
@@ -75,6 +76,7 @@ class RoutingRunner implements CellRunner {
   async #armOf({ way, model }: Setup, trial: Trial, seed: number, chooser: Chooser | undefined): Promise<Arm> {
     if (chooser !== undefined) return way === "triage" ? byTriage(trial, chooser) : byMeaning(trial, { chooser });
     if (way === "chance") return byChance(trial, seed);
+    if (way === "never switching") return byStaying(trial);
     const arm = way === "hashing" ? byLetters(trial) : byMeaning(trial, model === "" ? {} : { embedding: await this.#model(model) });
     // The first text makes the vectors of the team.
     await arm.route({ text: "hello", agent: null });
@@ -96,11 +98,18 @@ class RoutingRunner implements CellRunner {
   }
 }
 
-async function count(arm: Arm, sentences: readonly Sentence[]): Promise<Omit<Counts, "agents" | "calls" | "tokens">> {
-  const counts = { tested: 0, first: 0, inThree: 0, right: 0, asked: 0, outOfScope: 0, noticed: 0 };
+async function count(
+  arm: Arm,
+  sentences: readonly Sentence[],
+  { keepsOwnChoices }: Trial,
+): Promise<Omit<Counts, "agents" | "calls" | "tokens">> {
+  const counts = { tested: 0, first: 0, inThree: 0, right: 0, asked: 0, outOfScope: 0, noticed: 0, changes: 0, followed: 0 };
   const started = { cpu: process.cpuUsage(), ms: performance.now() };
+  let chosen = "";
   for (const sentence of sentences) {
-    const { ranked, agent } = await arm.route(sentence);
+    const { before } = sentence;
+    const { ranked, agent } = await arm.route(keepsOwnChoices && before ? { ...sentence, before: { ...before, agent: chosen } } : sentence);
+    chosen = ranked[0] ?? "";
     if (sentence.agent === null) {
       counts.outOfScope++;
       counts.noticed += Number(agent === undefined);
@@ -111,6 +120,9 @@ async function count(arm: Arm, sentences: readonly Sentence[]): Promise<Omit<Cou
     counts.inThree += Number(ranked.slice(0, 3).includes(sentence.agent));
     counts.right += Number(agent === sentence.agent);
     counts.asked += Number(agent === undefined);
+    if (before === undefined || before.agent === sentence.agent) continue;
+    counts.changes++;
+    counts.followed += Number(chosen === sentence.agent);
   }
   const { user, system } = process.cpuUsage(started.cpu);
   return { ...counts, processorMs: Math.round((user + system) / 1_000), wallMs: Math.round(performance.now() - started.ms) };

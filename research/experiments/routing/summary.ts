@@ -2,19 +2,20 @@
 import type { Panel } from "../../../bench/shared/picture/panel.ts";
 import { bootstrap, shown } from "../../shared/estimates.ts";
 import type { Check, Row, Summary, Table } from "../harness/experiment.ts";
-import { CASES, CORRECTED, PROMPTS } from "./cases.ts";
+import { CASES, CONVERSATIONS, CORRECTED, PROMPTS, WITH_TURNS } from "./cases.ts";
 
 export const RECORDED = "recorded answers";
 
 export interface Setup {
   readonly case: string;
-  readonly way: "chance" | "hashing" | "built-in" | "embedding" | "choice" | "triage";
+  readonly way: "chance" | "hashing" | "built-in" | "never switching" | "embedding" | "choice" | "triage";
   readonly model: string;
   /** Sentences of each part. 0: all. */
   readonly sample: number;
 }
 
-type OfSentences = "tested" | "first" | "inThree" | "right" | "asked" | "outOfScope" | "noticed";
+/** `changes`: messages that change the subject of their conversation. `followed`: those of them whose first choice is right. */
+type OfSentences = "tested" | "first" | "inThree" | "right" | "asked" | "outOfScope" | "noticed" | "changes" | "followed";
 export type Counts = Readonly<Record<OfSentences | "agents" | "calls" | "tokens" | "processorMs" | "wallMs", number>>;
 
 interface Group extends Setup {
@@ -61,7 +62,24 @@ function firstChoices(set: string, whole: readonly Group[]): Table {
     columns: ["", ...casesOf(set).map(shortOf)],
     rows: [...Map.groupBy(own, ({ label }) => label)].map(([label, groups]) => [
       label,
-      ...groups.map(({ parts }) => shown(bootstrap(parts, first), 3)),
+      ...casesOf(set).map((name) => {
+        const parts = groups.find((group) => group.case === name)?.parts;
+        return parts === undefined ? "–" : shown(bootstrap(parts, first), 3);
+      }),
+    ]),
+  };
+}
+
+function inConversations(whole: readonly Group[]): Table {
+  const atChanges: Figure = (parts) => sum(parts, "followed") / sum(parts, "changes");
+  const elsewhere: Figure = (parts) => (sum(parts, "first") - sum(parts, "followed")) / (sum(parts, "tested") - sum(parts, "changes"));
+  const groups = WITH_TURNS.flatMap((name) => whole.filter((group) => group.case === name && !["chance", "hashing"].includes(group.way)));
+  return {
+    title: "In conversations: the first choice is right",
+    columns: ["", "", "messages", "changes of the subject", "of all messages", "at a change", "of the others"],
+    rows: groups.map(({ case: name, label, parts }) => [
+      ...[name, label, String(sum(parts, "tested")), String(sum(parts, "changes"))],
+      ...[first, atChanges, elsewhere].map((figure) => shown(bootstrap(parts, figure), 3)),
     ]),
   };
 }
@@ -121,7 +139,8 @@ function panelOf(set: string, whole: readonly Group[]): Panel {
   const groups = casesOf(set).map((name) => ({
     name: shortOf(name)
       .replace(/prompts, 1,000 |, 3 examples/, "")
-      .replace("examples", "ex."),
+      .replace("examples", "ex.")
+      .replace("corrected conversations", "corrected"),
     bars: whole.filter((group) => group.case === name).map(({ label, parts }) => ({ name: label, ...bootstrap(parts, first) })),
   }));
   return { kind: "bars", title: set, y: { label: "first choice is right", from: 0, to: 1 }, groups };
@@ -138,11 +157,17 @@ export function summariseRouting(rows: readonly Row[]): Summary {
   const sentence = [
     `From ten prompts alone and without a model, the router's first choice is right for ${shown(bootstrap(of(PROMPTS, "built-in"), first), 3)} of CLINC150's sentences, where hashed letters reach ${first(of(PROMPTS, "hashing")).toFixed(3)}.`,
     `If it may ask back, the share of the others is ${routed(of(PROMPTS, "built-in"))}, and after 1,000 corrections ${routed(of(CORRECTED, "built-in"))}.`,
+    `In SGD's conversations, where it lives with its own earlier choices, it is right for ${first(of(CONVERSATIONS, "built-in")).toFixed(3)} of the messages, and never switching for ${first(of(CONVERSATIONS, "never switching")).toFixed(3)}.`,
     `With recorded answers of a large model, a choice among the best three gives ${withTokens(of(PROMPTS, "choice"))}, and a triage agent ${withTokens(of(PROMPTS, "triage"))}.`,
   ].join(" ");
   return {
     sentence,
-    tables: [...SETS.map((set) => firstChoices(set, whole)), askingBack(whole), sideBySide(groups.filter(({ sample }) => sample > 0))],
+    tables: [
+      ...SETS.map((set) => firstChoices(set, whole)),
+      inConversations(whole),
+      askingBack(whole),
+      sideBySide(groups.filter(({ sample }) => sample > 0)),
+    ],
     checks: [control(whole)],
     picture: {
       description: `The share of sentences whose first choice is right, in three data sets. ${sentence}`,
@@ -153,8 +178,8 @@ export function summariseRouting(rows: readonly Row[]): Summary {
     figures: Object.fromEntries(whole.map((group) => [`${group.case}: ${group.label}`, first(group.parts)])),
     caveats: [
       "Sentences and labels are those of CLINC150 (clinc/oos-eval, CC BY 3.0), Banking77 (PolyAI, CC BY 4.0) and Schema-Guided Dialogue (SGD; Google Research, CC BY-SA 4.0). All are English. The ten prompts were written for this project.",
-      "Settings were chosen on CLINC150's `train` with the same ten prompts, and on half of Banking77. The tables are from CLINC150's `val` and the other half. Neither the settings nor the word table have seen SGD.",
-      "In SGD, an agent has its service's description as the prompt and the intents as tools. For all turns, the router is told the right agent of the turn before. Hashing has no examples there, so it always stays with that agent.",
+      "Settings were chosen on CLINC150's `train` with the same ten prompts, and on half of Banking77. The tables are from CLINC150's `val` and the other half. The bonus of the last agent was chosen on every eighth dialogue of SGD, which the conversations leave out. No other setting and no word vector has seen SGD.",
+      "In SGD, an agent has its service's description as the prompt and the intents as tools. In `conversations`, the last agent is the one that the router chose, right or wrong. In `corrected conversations`, it is the right one, as if each wrong agent handed off. `never switching` asks the router only for a conversation's first message. Hashing has no examples there, so it stays with the last agent too.",
       "A correction names the right agent of a sentence. A rating says only whether the first choice was right. Hashing is the router of feature level 1, which learns no texts from either.",
       "The recorded answers are model-made. A large model (Claude) gave them without seeing the labels, for many messages at once, and it may know these public sets from its training. It saw the prompts' messages and agents as lists, of Banking77 only the agents' names. It answered as the triage agent first. That answer also stands for the choice among three if it was one of them or `none`; otherwise it chose again.",
       "Tokens are estimated from the prompts. A provider's cache would make the triage agent cheaper, because its list of agents never changes.",
