@@ -1,11 +1,12 @@
 /** Endpoints that behave in ways the AI SDK does not expect. They are simulated by a server on loopback. */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { generateText, Output } from "ai";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
-import type { ModelAnswer, ModelRequest } from "../src/services/model.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../src/services/model.ts";
 
 interface Reply {
   readonly status?: number;
@@ -69,6 +70,77 @@ async function ask(more: Partial<ModelRequest> = {}, stream = false): Promise<Mo
   const model = await createModel(`openai-compatible:${base}#m`, { teamUrl: import.meta.url, env: {} });
   return stream ? model.stream({ ...request, ...more }, never, () => undefined) : model.generate({ ...request, ...more }, never);
 }
+
+describe("the schema of an answer", () => {
+  const schema = z.object({ ok: z.boolean() });
+  const formatOf = (body: object): string | undefined => (body as { response_format?: { type: string } }).response_format?.type;
+  const formats = (): readonly unknown[] => bodies.splice(0).map(formatOf);
+  /** Each name is another endpoint, with a memory of its own. */
+  const modelOf = (name: string): Promise<Model> => createModel(`openai-compatible:${base}#${name}`, { teamUrl: import.meta.url, env: {} });
+  const typed = async (name: string, more: Partial<ModelRequest> = {}): Promise<string> =>
+    (await (await modelOf(name)).generate({ ...request, schema, ...more }, never)).text;
+  const answer: Reply = { text: said({ content: '{"ok":true}' }) };
+  const failure = (status: number, message: string): Reply => ({ status, text: JSON.stringify({ error: { message } }) });
+  const refusing =
+    (refusal: Reply, good = answer): typeof reply =>
+    (body) =>
+      formatOf(body) === "json_schema" ? refusal : good;
+
+  test("is sent as response_format", async () => {
+    reply = () => answer;
+    await typed("takes");
+    expect(bodies).toMatchObject([{ response_format: { json_schema: { strict: true, schema: { required: ["ok"] } } } }]);
+  });
+
+  test.each([failure(400, "unknown field"), failure(500, "failed to parse grammar"), failure(200, "response_format is unavailable")])(
+    "is left out from a refusal with status $status on",
+    async (refusal) => {
+      reply = refusing(refusal);
+      expect([await typed(`no${refusal.status}`), await typed(`no${refusal.status}`)]).toEqual(['{"ok":true}', '{"ok":true}']);
+      expect(formats()).toEqual(["json_schema", undefined, undefined]);
+    },
+  );
+
+  test("is left out of a stream that was refused", async () => {
+    reply = refusing(failure(422, "no"), streamed({ content: "{}" }));
+    const pieces: string[] = [];
+    await (await modelOf("stream")).stream({ ...request, schema }, never, (piece) => pieces.push(piece));
+    expect([pieces, formats()]).toEqual([["{}"], ["json_schema", undefined]]);
+  });
+
+  test("is still sent after other failures, and after the refusal of a single schema", async () => {
+    for (const status of [429, 503, 400]) {
+      reply = () => failure(status, "not now");
+      await expect(typed("schema-model")).rejects.toMatchObject({ details: { status } });
+    }
+    expect(formats()).toEqual(["json_schema", "json_schema", "json_schema", undefined]);
+    for (const next of [() => answer, refusing(failure(400, "unknown keyword")), () => answer]) {
+      reply = next;
+      await typed("schema-model");
+    }
+    expect(formats()).toEqual(["json_schema", "json_schema", undefined, "json_schema"]);
+  });
+
+  test("is sent beside tools only when the model is done with them", async () => {
+    reply = () => answer;
+    const after = (text: string): Partial<ModelRequest> => ({ tools, rounds: [{ text, calls: [], results: [], reply: "Again." }] });
+    for (const more of [{ tools }, after('{"ok":1}'), after("Yes, please."), { tools, toolsOver: true }]) await typed("tools", more);
+    expect(formats()).toEqual([undefined, undefined, "json_schema", "json_schema"]);
+  });
+
+  test("is still sent without tools if the endpoint refuses it beside them", async () => {
+    reply = (body) => (formatOf(body) !== undefined && "tools" in body ? failure(400, "not with tools") : answer);
+    for (const more of [{ tools, toolsOver: true }, {}]) await typed("apart", more);
+    expect(formats()).toEqual(["json_schema", undefined, "json_schema"]);
+  });
+
+  test("is sent for the AI SDK's own functions, which ask for any object after a refusal", async () => {
+    reply = refusing(failure(400, "no"));
+    const { output } = await generateText({ model: (await modelOf("sdk")).sdk!, prompt: "hello", output: Output.object({ schema }) });
+    expect(bodies[1]?.messages[0]).toEqual({ role: "system", content: expect.stringContaining('"required":["ok"]') });
+    expect([output, formats()]).toEqual([{ ok: true }, ["json_schema", "json_object"]]);
+  });
+});
 
 describe("tool calls of an endpoint", () => {
   test("get different ids if the endpoint repeats one", async () => {

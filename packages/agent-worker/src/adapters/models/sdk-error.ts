@@ -15,8 +15,6 @@ export interface Endpoint {
   readonly apiKey: string | undefined;
   /** The environment variable with the key. Undefined if the author made the model object, whose key only its provider knows. */
   readonly keyVariable: string | undefined;
-  /** Small servers reject the option for JSON answers in various ways. They are asked for JSON only in words. */
-  readonly takesNoSchemas?: boolean;
 }
 
 /** A shorter value may be an ordinary word. */

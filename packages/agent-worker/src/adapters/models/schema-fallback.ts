@@ -1,0 +1,114 @@
+/**
+ * Sends the schema of a typed answer as `response_format` to an endpoint that may not know this option. Small models write fitting JSON only if their server
+ * holds them to the schema.
+ *
+ * - S1: If the endpoint refuses the request, it gets the same one without the schema. Its prompt describes the schema.
+ * - S2: If that succeeds, the schema was the cause, and this thread sends the endpoint no more schemas. If the endpoint has taken one before, only this
+ *   schema was the cause, and nothing is remembered.
+ * - S3: While the model may call tools, it gets no schema, because many servers then let it write nothing but the answer. It gets the schema in the last
+ *   round, and after an answer in words. Some servers refuse a schema beside tools even then, so S2 counts such requests apart.
+ */
+import type { LanguageModelV4, LanguageModelV4CallOptions, LanguageModelV4Prompt } from "@ai-sdk/provider";
+import { TriadError } from "@triad/protocol";
+import { wrapLanguageModel } from "ai";
+import type { Model, ModelAnswer, ModelRequest } from "../../services/model.ts";
+
+/** Whether an endpoint takes schemas, by its address, its model, and whether the request declares tools. */
+const takesSchemas = new Map<string, boolean>();
+
+const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
+/** Some servers refuse with another status, or within an answer that has the status 200. */
+const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
+
+/** The two ways to ask one endpoint. Only `held` sends a schema. */
+export interface EndpointModels {
+  readonly held: Model;
+  readonly plain: Model;
+}
+
+/** @param endpoint its address and its model's name */
+export function withSchemaFallback(endpoint: string, { held, plain }: EndpointModels): Model {
+  const ask = (request: ModelRequest, send: (model: Model, sent: ModelRequest) => Promise<ModelAnswer>): Promise<ModelAnswer> => {
+    const inWords = { ...request, schema: undefined };
+    if (request.schema === undefined || mayCallTools(request)) return send(plain, inWords);
+    const key = request.idempotencyKey === undefined ? {} : { idempotencyKey: secondKey(request.idempotencyKey) };
+    return firstTaken(
+      `${endpoint} ${(request.tools ?? []).length > 0}`,
+      () => send(held, request),
+      () => send(plain, { ...inWords, ...key }),
+    );
+  };
+  return {
+    label: plain.label,
+    generate: (request, signal) => ask(request, (model, sent) => model.generate(sent, signal)),
+    stream: (request, signal, piece) => ask(request, (model, sent) => model.stream(sent, signal, piece)),
+    ...(held.sdk && plain.sdk && { sdk: forSdk(endpoint, held.sdk, plain.sdk) }),
+  };
+}
+
+/** Follows S3. */
+function mayCallTools({ tools = [], toolsOver, rounds = [] }: ModelRequest): boolean {
+  const last = rounds.at(-1);
+  const answeredInWords = last?.reply !== undefined && !/[{[]/.test(last.text);
+  return tools.length > 0 && toolsOver !== true && !answeredInWords;
+}
+
+/** For `turn.model`. After a refusal, the SDK asks for any JSON object, and the prompt describes the schema. */
+function forSdk(endpoint: string, held: LanguageModelV4, plain: LanguageModelV4): LanguageModelV4 {
+  type Options = LanguageModelV4CallOptions;
+  const ask = async <T>(params: Options, send: (model: LanguageModelV4, sent: Options) => PromiseLike<T>): Promise<T> => {
+    const { responseFormat, tools = [], toolChoice, headers } = params;
+    const isTyped = responseFormat?.type === "json" && responseFormat.schema !== undefined;
+    if (!isTyped || (tools.length > 0 && toolChoice?.type !== "none")) return send(plain, params);
+    const key = headers?.["idempotency-key"];
+    const keyed = key === undefined ? {} : { headers: { ...headers, "idempotency-key": secondKey(key) } };
+    return firstTaken(
+      `${endpoint} ${tools.length > 0}`,
+      () => send(held, params),
+      () => send(plain, { ...params, ...keyed, prompt: describing(responseFormat.schema, params.prompt) }),
+    );
+  };
+  return wrapLanguageModel({
+    model: plain,
+    middleware: {
+      specificationVersion: "v4",
+      wrapGenerate: ({ params }) => ask(params, (model, sent) => model.doGenerate(sent)),
+      wrapStream: ({ params }) => ask(params, (model, sent) => model.doStream(sent)),
+    },
+  });
+}
+
+/** The chat templates of many small models allow only one system message. */
+function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageModelV4Prompt {
+  const words = `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(schema)}`;
+  const [first, ...rest] = prompt;
+  return first?.role === "system"
+    ? [{ ...first, content: `${first.content}\n\n${words}` }, ...rest]
+    : [{ role: "system", content: words }, ...prompt];
+}
+
+/** A gateway would answer the first key with the stored refusal. */
+const secondKey = (key: string): string => `${key}-2`;
+
+/** Follows S1 and S2. */
+async function firstTaken<T>(kind: string, withSchema: () => PromiseLike<T>, without: () => PromiseLike<T>): Promise<T> {
+  if (takesSchemas.get(kind) === false) return without();
+  try {
+    const answer = await withSchema();
+    takesSchemas.set(kind, true);
+    return answer;
+  } catch (error) {
+    if (!mayRefuseSchema(error)) throw error;
+  }
+  const answer = await without();
+  if (!takesSchemas.has(kind)) takesSchemas.set(kind, false);
+  return answer;
+}
+
+function mayRefuseSchema(error: unknown): boolean {
+  if (!(error instanceof TriadError) || error.code !== "TRIAD_MODEL_FAILED") return false;
+  const { status, isPartial, cutShort } = (error.details ?? {}) as Readonly<Record<string, unknown>>;
+  if (isPartial === true || cutShort !== undefined) return false;
+  // The message begins with the model's name, which may have any of these words.
+  return REFUSING.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")));
+}
