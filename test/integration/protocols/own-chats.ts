@@ -104,7 +104,9 @@ function responsesSuite(house: House): void {
 function pageSuite(house: House): void {
   const ask = (token: string, name: string | undefined, path: string, body?: object): Promise<Response> => {
     const init = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-    return chatHandler({ url: house.url, token, user: () => name })(new Request(`http://localhost/api/chat${path}`, init));
+    return chatHandler({ url: house.url, token, user: () => name, agents: ["clerk"] })(
+      new Request(`http://localhost/api/chat${path}`, init),
+    );
   };
 
   it("of a page goes on with a new key, and only for its own person", async () => {
