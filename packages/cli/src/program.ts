@@ -299,6 +299,7 @@ function addLookCommands(program: Command, done: Done): void {
       .argument("<text>", "the input"),
   )
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
+    .option("--conversation <id>", "as the next message of this conversation")
     .action(async (text: string, options) => done(await (await import("./commands/explain.ts")).runExplain(text, options)));
 }
 

@@ -8,6 +8,8 @@ const REASONS: Readonly<Record<RouteReason, string>> = {
   only: "no other agent can take it",
   deferred: "a model or the user chooses the agent",
   fallback: "no other agent fits the text",
+  entry: "it is the entry of the team",
+  keeps: "it answered last, and keeps the conversation",
   named: "it was requested by name",
   explore: "chosen to learn how good it is",
   ensemble: "one of several that answer together",

@@ -14,12 +14,18 @@ const TITLES: ReadonlyMap<string, string> = new Map([
 
 export async function runExplain(
   text: string,
-  flags: ClusterFlags & { readonly require?: readonly string[]; readonly json?: boolean },
+  flags: ClusterFlags & { readonly require?: readonly string[]; readonly conversation?: string; readonly json?: boolean },
 ): Promise<number> {
   const requirements = requirementsOf(flags.require);
-  const view = await (await connectCluster(flags)).explain({ input: text, ...requirements });
+  const within = flags.conversation === undefined ? {} : { conversation: flags.conversation };
+  const view = await (await connectCluster(flags)).explain({ input: text, ...requirements, ...within });
   if (flags.json === true) {
     json(view);
+    return EXIT.done;
+  }
+  const verdict = `${view.agent} would get this task: ${reasonInWords(view.reason)}.`;
+  if (view.reason === "entry" || view.reason === "keeps") {
+    data(`${verdict}\nThe router compares no agents.`);
     return EXIT.done;
   }
   // Takes the parts from the answer, not from a fixed list: a newer cluster may use parts that this version does not know.
@@ -31,7 +37,6 @@ export async function runExplain(
       ? "no agent is a candidate"
       : table(["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())], rows, { texts: ["AGENT"] }),
   );
-  if (rows.length > 0)
-    data(`\n${view.agent} would get this task: ${reasonInWords(view.reason)}.\nA higher score is better. Only the differences count.`);
+  if (rows.length > 0) data(`\n${verdict}\nA higher score is better. Only the differences count.`);
   return EXIT.done;
 }

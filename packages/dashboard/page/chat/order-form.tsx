@@ -12,7 +12,7 @@ export function OrderForm({ order, change }: { readonly order: Order; readonly c
   const { value } = useAnswer<AgentList>(
     useSeesAll() ? withQuery("/v1/agents", { limit: SUGGESTED_MAX, like: order.to.trim() }) : undefined,
   );
-  const agents = value?.agents ?? [];
+  const agents = (value?.agents ?? []).filter(({ internal }) => internal !== true);
   const skills = new Set(agents.flatMap(({ triple }) => Object.keys(triple.capabilities)));
   const chosen = /^.*,\s*/.exec(order.skills)?.[0] ?? "";
   const field = (name: "to" | "skills" | "facts") => ({

@@ -9,6 +9,7 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
   for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(agent.skills)) {
     capabilities[skill] = { quality, done, samples, latencyMs, costUsd };
   }
+  const { instructed, handoffs, calls, isEntry, internal } = agent.manifest;
   return {
     id: agent.manifest.name,
     workers,
@@ -18,6 +19,11 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
     ...(agent.versions === undefined
       ? {}
       : { versions: agent.versions.map((figures) => ({ version: figures.version, ...figuresView(figures) })) }),
+    ...(instructed && { instructed }),
+    ...(handoffs && { handoffs }),
+    ...(calls && { calls }),
+    ...(isEntry && { entry: true }),
+    ...(internal && { internal }),
     triple: {
       prompt: agent.manifest.prompt,
       context: { dim: profile.length, norm: Math.sqrt(square), steps: agent.steps },

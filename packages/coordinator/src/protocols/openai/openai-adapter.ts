@@ -1,9 +1,10 @@
 /** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
 
 import type { Part } from "@triad/protocol";
-import { isId, ROUTING_AGENT, TriadError } from "@triad/protocol";
+import { isId, TriadError } from "@triad/protocol";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
+import { ableAgents } from "../../rules/state/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
@@ -42,8 +43,8 @@ class OpenAiAdapter {
 
   async models(): Promise<object> {
     await this.ports.reads.current();
-    const agents = (this.ports.state.team()?.agents ?? []).slice(0, MODELS_MAX);
-    const ids = ["triad", ...agents.filter((name) => name !== ROUTING_AGENT).map((name) => `triad/${name}`)];
+    const agents = ableAgents(this.ports.state, [], "user").slice(0, MODELS_MAX);
+    const ids = ["triad", ...agents.map((name) => `triad/${name}`)];
     return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
   }
 

@@ -1,5 +1,5 @@
 /** What every protocol adapter does with tasks for one caller. The caller's rights and space are checked here, so that no adapter has its own rules. */
-import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, ROUTING_AGENT, TriadError } from "@triad/protocol";
+import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, TriadError } from "@triad/protocol";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
 import { quoted } from "../../api/http/problems.ts";
@@ -7,6 +7,7 @@ import { wordOf } from "../../api/http/routes/effect-routes.ts";
 import { effectBodySchema } from "../../api/http/shapes/requests.ts";
 import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
+import { ableAgents } from "../../rules/state/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "../chats/chat-request.ts";
@@ -60,7 +61,7 @@ export class Session {
   agents(): readonly ShownAgent[] {
     const { state } = this.ports;
     if (!allows(this.caller, "read")) return [];
-    const names = (state.team()?.agents ?? []).filter((name) => name !== ROUTING_AGENT);
+    const names = ableAgents(state, [], "user");
     return names.slice(0, AGENTS_SHOWN).map((name) => {
       const { capabilities = {}, examples = [] } = (this.caller.space === "" ? state.agent(name)?.manifest : undefined) ?? {};
       return { name, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };

@@ -1,7 +1,7 @@
 /** Decides whether a request opens a task: it may be known already, not fit the team, or have to wait. */
 import { aggregationOf, type CommandResult, limits, type OpenTask, type TaskOrder, utf8Length } from "@triad/protocol";
 import { refused } from "./application.ts";
-import { candidatesFor } from "./candidates.ts";
+import { type Asker, candidatesFor, isOnlyForInternal, ONLY_INTERNAL, unreachable } from "./candidates.ts";
 import { isFree } from "./conversation-order.ts";
 import { deltaBytes } from "./facts.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -36,7 +36,7 @@ export function requestBytes(command: TaskOrder): number {
 }
 
 /** Returns why the team can never accept this request, or undefined. */
-export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder): CommandResult | undefined {
+export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, asker: Asker = "user"): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refused("TRIAD_NO_TEAM", "no team is registered yet");
   const unfit = unfitJoiner(app, command, team.skills);
@@ -44,9 +44,11 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder):
   const { strategy, to } = command;
   if (to !== undefined && strategy.kind === "ensemble")
     return refused("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
-  if (to !== undefined && app.tx.agent(to) === undefined) return refused("TRIAD_AGENT_UNKNOWN", `the team has no agent "${to}"`);
+  const missing = to === undefined ? undefined : unreachable(app.tx, to, asker);
+  if (missing !== undefined) return refused("TRIAD_AGENT_UNKNOWN", missing);
   const unknown = unknownSkills(command.requires, team.skills);
   if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  if (asker === "user" && isOnlyForInternal(app, command.requires ?? {})) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   const bytes = requestBytes(command);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refused("TRIAD_BODY_TOO_LARGE", `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`);
@@ -55,8 +57,8 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder):
 }
 
 /** Returns why the request can't be accepted now, or undefined. The leader checks this before it appends, and apply checks it again. */
-export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask): CommandResult | undefined {
-  const misfit = misfitOf(app, command);
+export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, asker: Asker): CommandResult | undefined {
+  const misfit = misfitOf(app, command, asker);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
   const meta = app.tx.meta();
@@ -83,10 +85,14 @@ function unfitJoiner(app: { readonly tx: StateReader }, { strategy }: TaskOrder,
     return refused("TRIAD_BAD_REQUEST", `aggregate ${aggregate} ${by === undefined ? "needs" : "takes no"} \`by\``);
   }
   if (by === undefined) return undefined;
-  if ("to" in by) return app.tx.agent(by.to) === undefined ? refused("TRIAD_AGENT_UNKNOWN", `the team has no agent "${by.to}"`) : undefined;
+  if ("to" in by) {
+    const missing = unreachable(app.tx, by.to, "user");
+    return missing === undefined ? undefined : refused("TRIAD_AGENT_UNKNOWN", missing);
+  }
   const unknown = unknownSkills(by.requires, skills);
   if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
-  return candidatesFor(app, by.requires) > 0
+  if (isOnlyForInternal(app, by.requires)) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
+  return candidatesFor(app, by.requires, "user") > 0
     ? undefined
     : refused("TRIAD_NO_CANDIDATE", `no agent has all the skills that \`by\` requires, to ${aggregate} the answers`);
 }

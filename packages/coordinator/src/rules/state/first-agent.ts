@@ -1,6 +1,7 @@
 /** Who gets a new message without the router. An agent with `handoffs` keeps the conversation. Otherwise the team's `entry` gets it. */
 import { neededSkills } from "./candidates.ts";
-import type { ConversationRecord, TaskRecord } from "./records.ts";
+import { keys } from "./keys.ts";
+import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** Whether the task asks for no skills and no ensemble. */
@@ -8,9 +9,32 @@ export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
   return strategy.kind === "single" && neededSkills(requires ?? {}).length === 0;
 }
 
+export interface FixedAgent {
+  readonly agent: string;
+  readonly reason: "keeps" | "entry";
+}
+
+/** The agent for a message that asks for nobody. Undefined: the router chooses. */
+export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined): FixedAgent | undefined {
+  const last = conversation === undefined ? undefined : keeperOf(tx, conversation);
+  if (last !== undefined) return { agent: last, reason: "keeps" };
+  const entry = tx.team()?.entry;
+  return entry === undefined ? undefined : { agent: entry, reason: "entry" };
+}
+
+function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord): string | undefined {
+  const manifest = lastAgent === null ? undefined : tx.agent(lastAgent)?.manifest;
+  if (manifest?.handoffs === undefined) return undefined;
+  // A call has a conversation of its own. Nobody has handed a user's conversation to the called agent.
+  return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
+}
+
+function beganWithCall(tx: StateReader, conversation: string): boolean {
+  const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
+  return first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined;
+}
+
 /** Null: the router chooses. */
-export function firstAgent(tx: StateReader, task: TaskRecord, { lastAgent }: ConversationRecord): string | null {
-  if (!isForAnybody(task)) return null;
-  if (lastAgent !== null && tx.agent(lastAgent)?.manifest.handoffs !== undefined) return lastAgent;
-  return tx.team()?.entry ?? null;
+export function firstAgent(tx: StateReader, task: TaskRecord, conversation: ConversationRecord): string | null {
+  return (isForAnybody(task) ? fixedAgent(tx, conversation)?.agent : undefined) ?? null;
 }

@@ -46,6 +46,9 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   if (manifest.agents.length > limits.AGENTS_MAX) return refused("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
   if (declared === undefined && digestOf(manifest, app.sha256) !== digest)
     return refused("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
+  const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
+  if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
+    return refused("TRIAD_TEAM_INVALID", `routing.fallback: "${fallback}" is internal, so no message may go to it`);
   const reckless = refuseReckless(app, manifest);
   if (reckless !== undefined) return reckless;
   const alpha = resolveAlpha(manifest.negotiation);

@@ -2,9 +2,10 @@
  * Finds the agents that declare given skills, at the same cost for ten agents and for ten thousand. The index is derived from the team's
  * declarations, which never change under one digest.
  */
+import type { AgentManifest } from "@triad/protocol";
 import type { Transaction } from "./transaction.ts";
 
-type Declared = Iterable<{ readonly name: string; readonly capabilities: Readonly<Record<string, number>> }>;
+type Declared = readonly Pick<AgentManifest, "name" | "capabilities" | "internal">[];
 
 /** Limits the cached results for combinations of skills, because clients can combine skills as they like. */
 const COMBINED_MAX = 64;
@@ -15,23 +16,25 @@ export class SkillIndex {
   private readonly single = new Map<string, readonly string[]>();
   private readonly combined = new Map<string, readonly string[]>();
   private readonly all: readonly string[];
+  /** The same without the internal agents. */
+  readonly forUsers: SkillIndex;
 
   constructor(agents: Declared) {
-    const names: string[] = [];
+    const open = agents.filter(({ internal }) => internal !== true);
+    this.forUsers = open.length === agents.length ? this : new SkillIndex(open);
     for (const { name, capabilities } of agents) {
-      names.push(name);
       for (const [skill, quality] of Object.entries(capabilities)) {
         const known = this.bySkill.get(skill);
         if (known === undefined) this.bySkill.set(skill, new Map([[name, quality]]));
         else known.set(name, quality);
       }
     }
-    this.all = names;
+    this.all = open.map(({ name }) => name);
   }
 
   /**
-   * Returns the agents that declare all of these skills, highest declared quality first. Without skills, returns all but the routing agent. Returns the same array
-   * as long as it is cached.
+   * Returns the agents that declare all of these skills, highest declared quality first. Without skills, returns all but the routing agent and the internal ones.
+   * Returns the same array as long as it is cached.
    */
   ableTo(skills: readonly string[]): readonly string[] {
     if (skills.length === 0) return this.all;

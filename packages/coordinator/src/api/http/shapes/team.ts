@@ -84,6 +84,16 @@ export const agentView = z
     versions: optional(z.array(z.object({ version: z.string(), ...versionFiguresView.shape }))).describe(
       "Its latest versions, the newest last.",
     ),
+    instructed: optional(z.enum(["rounds", "step"])).describe(
+      "Set if `triple.prompt.template` holds its `instructions`. That is empty if they are a function. `rounds`: Triad runs its model " +
+        "and its tools. `step`: it has its own code.",
+    ),
+    handoffs: optional(z.array(z.string())).describe(
+      "The agents that it may hand off to. It keeps a conversation in which it answered last.",
+    ),
+    calls: optional(z.array(z.string())).describe("The agents that its model may call."),
+    entry: optional(z.literal(true).describe("It gets the messages that no other agent keeps.")),
+    internal: optional(z.literal(true).describe("Only hand-offs and calls reach it.")),
     triple: tripleView,
   })
   .meta({ id: "Agent" });
