@@ -122,3 +122,10 @@ test("mistakes in the settings are named", () => {
   expect(() => teamOf(undefined, { routing: { among: 9 } })).toThrow("routing.among");
   expect(() => teamOf(undefined, { routing: { falback: "a1" } as never })).toThrow("falback");
 });
+
+test("a reply stays with the agent that asked, although it is nearer to another one", async () => {
+  await using desk = new RouterDesk(teamOf());
+  const before = { text: "a flight to Rome", agent: "a2" };
+  for (const reply of ["By credit card, please.", "Something under 200 dollars."])
+    expect([desk.explain(reply).agent, desk.explain(reply, before).agent], reply).toEqual(["a1", "a2"]);
+});
