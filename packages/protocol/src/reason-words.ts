@@ -1,7 +1,11 @@
 /** Why the router chose an agent. The page and the terminal use the same words. */
 import type { RouteReason } from "./enums.ts";
+import type { RoutingDecision } from "./task.ts";
 
-const REASONS: Readonly<Record<RouteReason, string>> = {
+/** A decision's `rule` says more than its `reason`. */
+type Reason = RouteReason | NonNullable<RoutingDecision["rule"]>;
+
+const REASONS: Readonly<Record<Reason, string>> = {
   best: "the best score",
   nearTie: "one of several with nearly the best score",
   incumbent: "it was the previous agent, and no other was clearly better",
@@ -18,5 +22,5 @@ const REASONS: Readonly<Record<RouteReason, string>> = {
 };
 
 export function reasonInWords(reason: string): string {
-  return Object.hasOwn(REASONS, reason) ? REASONS[reason as RouteReason] : reason;
+  return Object.hasOwn(REASONS, reason) ? REASONS[reason as Reason] : reason;
 }

@@ -23,8 +23,8 @@ export async function runExplain(
     json(view);
     return EXIT.done;
   }
-  const verdict = `${view.agent} would get this task: ${reasonInWords(view.reason)}.`;
-  if (view.reason === "entry" || view.reason === "keeps") {
+  const verdict = `${view.agent} would get this task: ${reasonInWords(view.rule ?? view.reason)}.`;
+  if (view.rule !== undefined) {
     data(`${verdict}\nThe router compares no agents.`);
     return EXIT.done;
   }

@@ -75,14 +75,14 @@ class Team {
     return this.state.task(task)?.step?.members.flatMap(({ agent: name, state }) => (state === "assigned" ? [name] : [])) ?? [];
   }
 
-  /** The agent and the reason of a dry run, and of the real task. */
+  /** The agent and the rule of a dry run, and of the real task. */
   next(task: string): readonly string[] {
     const conversation = this.state.conversation("c");
     const text = { input: REFUND, embedding: VECTORS.stored(REFUND), lastTurn: null, incumbent: conversation?.lastAgent ?? null };
     const dry = this.router.explain(this.state, undefined, text, conversation);
     this.open(task);
     const [member] = this.state.task(task)!.step!.members;
-    return [`${dry?.agent} ${dry?.decision.reason}`, `${member?.agent} ${member?.routing?.reason}`];
+    return [`${dry?.agent} ${dry?.decision.rule}`, `${member?.agent} ${member?.routing?.rule}`];
   }
 }
 

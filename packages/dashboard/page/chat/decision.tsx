@@ -39,7 +39,7 @@ export function Decision({ input, conversation, requires }: DecisionProps) {
       {error !== undefined ? (
         <Failed error={error} />
       ) : decision !== undefined ? (
-        <Scores chosen={decision.agent} reason={decision.reason} candidates={decision.candidates} />
+        <Scores chosen={decision.agent} reason={decision.rule ?? decision.reason} candidates={decision.candidates} />
       ) : (
         <p class="quiet">Type something to see which agent would get it.</p>
       )}

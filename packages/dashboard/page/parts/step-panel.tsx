@@ -156,7 +156,7 @@ function Committed({ step }: { readonly step: StepDetailView }) {
       <Members step={step} />
       <section>
         <h3>Why this agent</h3>
-        <Scores chosen={step.agent} reason={step.routing.reason} candidates={step.routing.candidates} />
+        <Scores chosen={step.agent} reason={step.routing.rule ?? step.routing.reason} candidates={step.routing.candidates} />
         {Object.keys(step.requires).length === 0 ? null : (
           <p class="quiet">
             Required:{" "}

@@ -33,8 +33,17 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
 }
 
 export function explainView(agent: string, decision: RoutingDecision, requires: Requirements | undefined): ExplainView {
-  const { score, runnerUp, reason, candidates, confidence } = decision;
-  return { agent, score, runnerUp, reason, requires: requires ?? null, candidates, ...(confidence === undefined ? {} : { confidence }) };
+  const { score, runnerUp, reason, rule, candidates, confidence } = decision;
+  return {
+    agent,
+    score,
+    runnerUp,
+    reason,
+    ...(rule && { rule }),
+    requires: requires ?? null,
+    candidates,
+    ...(confidence === undefined ? {} : { confidence }),
+  };
 }
 
 /** Means of the summed values, or null if there was nothing to measure. */

@@ -11,15 +11,15 @@ export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
 
 export interface FixedAgent {
   readonly agent: string;
-  readonly reason: "keeps" | "entry";
+  readonly rule: "keeps" | "entry";
 }
 
 /** The agent for a message that asks for nobody. Undefined: the router chooses. */
 export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined): FixedAgent | undefined {
   const last = conversation === undefined ? undefined : keeperOf(tx, conversation);
-  if (last !== undefined) return { agent: last, reason: "keeps" };
+  if (last !== undefined) return { agent: last, rule: "keeps" };
   const entry = tx.team()?.entry;
-  return entry === undefined ? undefined : { agent: entry, reason: "entry" };
+  return entry === undefined ? undefined : { agent: entry, rule: "entry" };
 }
 
 function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord): string | undefined {

@@ -27,11 +27,17 @@ export const routeReason = z.enum(ALL_ROUTE_REASONS);
 export const confidence = z.exactOptional(
   z.number().describe("If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess."),
 );
+export const routeRule = z.exactOptional(
+  z
+    .enum(["entry", "keeps"])
+    .describe("If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation."),
+);
 export const routingDecision = z.object({
   score: z.number(),
   runnerUp: z.string().nullable(),
   candidates: z.array(candidateScore).describe("The best first, at most eight."),
   reason: routeReason,
+  rule: routeRule,
   confidence,
   lessons: z.exactOptional(whole.describe("With `confidence`: how many texts the router had learned.")),
 });

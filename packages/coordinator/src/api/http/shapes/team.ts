@@ -2,7 +2,7 @@
 import { ALL_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, optional, time, whole } from "./parts.ts";
-import { candidateScore, confidence, requirements, routeReason, taskStatus } from "./tasks.ts";
+import { candidateScore, confidence, requirements, routeReason, routeRule, taskStatus } from "./tasks.ts";
 
 export const transcriptEvent = z.object({
   seq: whole.describe("From 1, without gaps."),
@@ -108,6 +108,7 @@ export const explainView = z
     score: z.number(),
     runnerUp: z.string().nullable(),
     reason: routeReason,
+    rule: routeRule,
     requires: requirements.nullable(),
     candidates: z.array(candidateScore),
     confidence,
