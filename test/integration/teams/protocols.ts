@@ -25,6 +25,14 @@ export default defineTeam({
       return `${colour} ${coats}`;
     }),
     agent("foreman", async (turn) => (await turn.call("painter", { input: turn.input })).output),
+    agent("teller", async (turn) => (await turn.call("vault", { input: turn.input })).output),
+    defineAgent({
+      name: "vault",
+      instructions: "Open it.",
+      internal: true,
+      handoffs: ["clerk"],
+      step: (turn) => turn.finish({ output: "Opened." }),
+    }),
     agent("cashier", async (turn) => {
       turn.emit("One moment. ");
       const paid = Promise.resolve(turn.tools({ refund }).refund.execute({ amount: 650 }, { toolCallId: "1" }));
