@@ -79,7 +79,7 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Ass
     workerToken: pick.workerToken,
     assignedAt: app.at,
     requires: pick.requires,
-    // replays keep the decision that chose the agent, because learning refers to it.
+    // Replays keep the decision that chose the agent, because learning refers to it.
     routing: member.routing ?? pick.routing,
     voteWeight: member.start === 0 ? (pick.voteWeight ?? 0) : member.voteWeight,
   };
