@@ -1,5 +1,5 @@
 /** `testConversation` with agents that have a step. The models are simulated. */
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { type AgentConfig, defineTeam, defineTool } from "../src/index.ts";
 import { type ConversationGiven, type ModelScript, testConversation } from "../src/testing.ts";
@@ -128,4 +128,11 @@ test("misspelt names of stand-ins and agents are refused before anything is call
   await expect(askedToPay({ effects: { blok: () => 1 } })).rejects.toMatchObject({ code: "TRIAD_STAND_IN_UNKNOWN" });
   await expect(testConversation(team).say("x", { to: "nobody" })).rejects.toMatchObject({ code: "TRIAD_AGENT_UNKNOWN" });
   expect(world).toEqual([]);
+});
+
+test("a stand-in that no call is known for gives a warning once a real call has run", async () => {
+  const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const { chat } = await askedToPay({ effects: { blockCard: () => 1 } });
+  expect([chat.warnings, warned.mock.calls.length]).toEqual([[expect.stringMatching(/"blockCard".*"block" ran/)], 1]);
+  warned.mockRestore();
 });

@@ -73,6 +73,11 @@ describe("an agent elsewhere", () => {
     expect(fetched).not.toHaveBeenCalled();
   });
 
+  test("is replaced by a stand-in for the effect that sends its message", async () => {
+    const step = await run(team, { effects: { "a2a.send": () => "ordered" } });
+    expect([step.output, step.unusedStandIns]).toEqual(["ordered", []]);
+  });
+
   test("is not reached if the stand-in has another address", async () => {
     await expect(run(team, { calls: { [`${address}s`]: "ordered" } })).rejects.toMatchObject({ code: "TRIAD_STAND_IN_UNKNOWN" });
   });
@@ -102,8 +107,7 @@ describe("a stand-in that matches nothing", () => {
   });
 
   test("lets another tool run if its own tool exists", async () => {
-    vi.spyOn(process, "emitWarning").mockReturnValue();
     const step = await run(generating({ refund, charge: refund }), { model, effects: { "tool:charge": () => "fake" } });
-    expect([step.outcome, step.unusedStandIns, world]).toEqual(["finished", ["tool:charge"], ["refund"]]);
+    expect([step.outcome, step.unusedStandIns, step.warnings, world]).toEqual(["finished", ["tool:charge"], [], ["refund"]]);
   });
 });

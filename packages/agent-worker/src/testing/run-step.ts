@@ -37,14 +37,12 @@ export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, 
   placeStep(cluster.leader, givenStep(definition, given));
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
-  const { warning, unused } = standIns;
-  // The real call has been made, so the author must learn of it even if the test passes.
-  if (warning !== undefined) process.emitWarning(`runStep: ${warning}`, { code: "TRIAD_STAND_IN_UNKNOWN" });
+  attempt.test.reportStandIns();
   const ended = { ...NOTHING, ...endOf(checkedHandoff(team, outcome), attempt.question) };
   const run: StepRun = {
     ...withRounds(ended, attempt.rounds),
     ...attempt.seen,
-    ...{ warnings: [...warnings, ...(warning === undefined ? [] : [warning])], unusedStandIns: unused },
+    ...{ warnings: [...warnings], unusedStandIns: standIns.unused },
     ...{ journal: effects.map((entry) => withWholeText(cluster, entry)), openEffects },
   };
   if (given.secondRun === false || effects.length === 0) return run;

@@ -39,10 +39,12 @@ export class StandIns {
     return [...this.unusedEffects, ...calls];
   }
 
-  /** Set if a stand-in is unused, and a call that it may have been meant for ran as written. */
+  /** Set if no call is known for a stand-in, and one that it may have been meant for ran as written. */
   get warning(): string | undefined {
-    if (this.unusedEffects.length === 0 || this.real.size === 0) return undefined;
-    return `no call has used the stand-ins ${quoted(this.unusedEffects)}, and ${quoted([...this.real])} ran as written; check the names`;
+    const isKnown = (name: string): boolean => this.tools.has(name) || this.used.has(name);
+    const unknown = this.unusedEffects.filter((name) => !isKnown(name.startsWith(UNDO) ? name.slice(UNDO.length) : name));
+    if (unknown.length === 0 || this.real.size === 0) return undefined;
+    return `no call has used the stand-ins ${quoted(unknown)}, and ${quoted([...this.real])} ran as written; check the names`;
   }
 
   met(tools: readonly string[]): void {

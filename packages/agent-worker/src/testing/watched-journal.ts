@@ -21,8 +21,8 @@ export interface JournalWatch {
   fail(error: unknown): void;
 }
 
-/** Triad makes these calls itself. They change nothing outside, or `calls` replaces them. */
-const OWN_NAME = /^(?:needsApproval$|a2a\.(?:send|open|wait|answer)$)/;
+/** The effects of a call of an agent elsewhere. Its stand-in replaces the whole agent. */
+const A2A_NAME = /^a2a\.(?:send|open|wait|answer)$/;
 
 export class WatchedJournal extends EffectJournal {
   private readonly agent: string;
@@ -40,9 +40,10 @@ export class WatchedJournal extends EffectJournal {
     // The effects of an undo call the functions that were replaced when the step's code reached them.
     if (undoing === null || kind.endedBy !== "worker" || kind.work === "model" || typeof name !== "string")
       return super.run(call, invoke, undoing);
+    if (A2A_NAME.test(name)) return super.run(call, invoke);
     const { standIns } = this.watch;
     standIns.use(name);
-    const isDeed = kind.work === "deed" && !OWN_NAME.test(name);
+    const isDeed = kind.work === "deed" && name !== "needsApproval";
     const standIn = isDeed ? standIns.ofDeed(name) : standIns.named(name);
     const undo = call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
     if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
