@@ -1,5 +1,5 @@
 /**
- * A fake model with OpenAI's chat completions API on loopback, and its responses API without streaming. It answers every prompt with the same words, one per
+ * A fake model with OpenAI's chat completions API on loopback, and its responses API. It answers every prompt with the same words, one per
  * chunk, or as a function decides, also with tool calls. `allow` holds a stream back, so that a test can see that the first words arrive before the last ones are
  * sent. It refuses what OpenAI refuses (provider-rules.ts).
  */
@@ -48,7 +48,7 @@ export class ModelServer implements AsyncDisposable {
       this.requests.push(asked);
       const refusal = refusalOf(asked);
       if (refusal !== undefined) return refuse(response, refusal);
-      if (request.url?.endsWith("/responses") === true) return responded(response, reply(asked));
+      if (request.url?.endsWith("/responses") === true) return responded(response, reply(asked), asked.stream === true);
       if (asked.stream === true) await this.#stream(response, reply(asked));
       else {
         if (this.#busy >= this.takesAtOnce) {
@@ -122,7 +122,7 @@ function refuse(response: ServerResponse, { status, message }: Refusal): void {
 }
 
 /** The model thinks before it calls tools, and expects its thoughts back. */
-function responded(response: ServerResponse, { text = "", calls = [] }: ModelReply): void {
+function responded(response: ServerResponse, { text = "", calls = [] }: ModelReply, isStream: boolean): void {
   const thought = { type: "reasoning", id: "rs_1", summary: [], encrypted_content: "sealed" };
   const asked = calls.map(({ name, input }, i) => ({
     ...{ type: "function_call", id: `fc_${i + 1}`, call_id: `call-${i + 1}`, status: "completed" },
@@ -132,8 +132,17 @@ function responded(response: ServerResponse, { text = "", calls = [] }: ModelRep
   const said = { type: "message", id: "msg_1", role: "assistant", status: "completed", content };
   const output = calls.length === 0 ? [said] : [thought, ...asked];
   const usage = { input_tokens: INPUT_TOKENS, output_tokens: 3, total_tokens: INPUT_TOKENS + 3 };
-  response.writeHead(200, { "content-type": "application/json" });
-  response.end(JSON.stringify({ id: "r", object: "response", created_at: 0, status: "completed", model: "m", output, usage }));
+  const whole = { id: "r", object: "response", created_at: 0, status: "completed", model: "m", output, usage };
+  const events = [
+    ...output.flatMap((item, i) => [
+      { type: "response.output_item.added", output_index: i, item },
+      ...(item === said ? [{ type: "response.output_text.delta", output_index: i, item_id: said.id, delta: text }] : []),
+      { type: "response.output_item.done", output_index: i, item },
+    ]),
+    { type: "response.completed", response: whole },
+  ];
+  response.writeHead(200, { "content-type": isStream ? "text/event-stream" : "application/json" });
+  response.end(isStream ? events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join("") : JSON.stringify(whole));
 }
 
 function callOf({ name, input }: NonNullable<ModelReply["calls"]>[number], index: number): object {
