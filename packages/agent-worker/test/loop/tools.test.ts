@@ -122,7 +122,11 @@ test("an agent is another's tool, and knows the user", async () => {
   });
   expect(await chat.say("May I?")).toMatchObject({ agents: ["front"], output: "You may." });
   const [, asked, last] = chat.modelRequests;
-  expect([asked?.system, lines(asked), lines(last).at(-1)]).toEqual(["Advise ada.", ["user: Is it legal?"], 'tool: "It is."']);
+  expect([asked?.system, lines(asked), lines(last).at(-1)]).toEqual([
+    "Advise ada.",
+    [expect.stringMatching(/^user: May I\?\s+<triad>Another agent.*<\/triad>\s+Is it legal\?$/)],
+    'tool: "It is."',
+  ]);
 });
 
 describe("`output`", () => {
@@ -147,6 +151,6 @@ test("agents with instructions vote in an ensemble, with their tools", async () 
   const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
     model: ({ rounds = [] }) => (rounds.length === 0 ? call("weigh") : "3 kg"),
   });
-  const reply = await chat.say("How heavy?", { requires: { x: 1 }, strategy: { kind: "ensemble" } });
+  const reply = await chat.say("How heavy?", { requires: { x: 1 }, strategy: { kind: "ensemble", agents: 3, aggregate: "majority" } });
   expect(reply.output).toBe("3 kg");
 });

@@ -6,7 +6,7 @@
  *   refuse anything else. All other readers get a note.
  * - M3: Neither a user nor a tool can write the tag of a note.
  */
-import { CLUSTER_VOICE, type Json, REFUSED } from "@triad/protocol";
+import { CLUSTER_VOICE, type Dispatch, type Json, REFUSED } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { beginningWithin, countTokens, fits } from "../../core/index.ts";
 import { messagesOf } from "../models/round-messages.ts";
@@ -19,6 +19,12 @@ export interface Reader {
   readonly tools: Readonly<Record<string, unknown>>;
   /** The tokens that the history may have. */
   readonly room: number;
+  /** The reader's task, if an agent has called it. */
+  readonly called: string | undefined;
+}
+
+export function readerOf({ agent, task, called }: Dispatch, model: Reader["model"], tools: Reader["tools"], room: number): Reader {
+  return { agent, model, tools, room, called: called === true ? task : undefined };
 }
 
 /** The messages of one event. */
@@ -88,7 +94,11 @@ function messagesOfEntry(
     return text === "completed" || text.endsWith("TRIAD_INTERRUPTED") ? [] : [note(`The work on a message above ended early (${text}).`)];
   }
   if (by === CLUSTER_VOICE) return [note(cut(text))];
-  if (by === "user" && type !== "step") return [{ role: "user", content: plain(cut(text)) }];
+  if (by === "user" && type !== "step") {
+    const said: ModelMessage = { role: "user", content: plain(cut(text)) };
+    const isCall = type === "opened" && entry.task === reader.called;
+    return isCall ? [note("Another agent gives you the next message, and gets your answer."), said] : [said];
+  }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
   if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader)) return [];
   // An answer to the user, or a question in the chat.

@@ -9,7 +9,7 @@ import { askedFor } from "../calls/typed-answer.ts";
 import type { ModelRequest, ToolSpec } from "../model.ts";
 import { toolSpecs } from "../models/generate-options.ts";
 import type { History } from "./history.ts";
-import { messagesIn, note, openingOf, type Part, partsOf, tokensIn, tooOld } from "./history-messages.ts";
+import { messagesIn, note, openingOf, type Part, partsOf, readerOf, tokensIn, tooOld } from "./history-messages.ts";
 
 /** What is recorded with the answer, so that a replay needs no history. */
 export interface Plan {
@@ -53,7 +53,7 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
   const isLast = (dispatch.rounds ?? 0) + 1 >= roundsMax;
   const misfits = history.entries.length - 1 - history.entries.findLastIndex(({ round }) => round?.reply === undefined);
   return (model) => {
-    const reader = { agent: dispatch.agent, model, tools, room };
+    const reader = readerOf(dispatch, model, tools, room);
     const opening = openingOf(history, reader);
     const parts = partsOf(history, reader);
     const older = toSumUp(parts, room, opening.tokens);

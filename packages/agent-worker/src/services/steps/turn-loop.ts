@@ -7,7 +7,7 @@ import type { AgentDefinition } from "../../define.ts";
 import type { GenerateOptions, StepResult, Turn } from "../../turn.ts";
 import { askTools } from "../loop/agent-tools.ts";
 import { entryOf, type History } from "../loop/history.ts";
-import { newestMessages } from "../loop/history-messages.ts";
+import { newestMessages, readerOf } from "../loop/history-messages.ts";
 import { ownTools, round } from "../loop/round.ts";
 import { labelOf } from "../model.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
@@ -53,7 +53,7 @@ export class TurnLoop {
 
   /** Undefined in a step of the loop. @param tools those that the model will be given */
   messages(tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {}): ModelMessage[] | undefined {
-    const { definition, answered } = this.ports;
+    const { dispatch, definition, answered } = this.ports;
     if (this.gathered === undefined) return undefined;
     const { instructions, history } = this.gathered;
     const entries = [...history.entries, ...answered().map((event) => entryOf(event, event.text))];
@@ -61,7 +61,7 @@ export class TurnLoop {
     const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
     // With a list, nobody knows yet which model will read them.
     const model = definition.fallbacks === undefined && definition.model !== undefined ? labelOf(definition.model) : undefined;
-    return newestMessages({ ...history, entries }, { agent: definition.name, model, tools, room: Math.max(room, 1) });
+    return newestMessages({ ...history, entries }, readerOf(dispatch, model, tools, Math.max(room, 1)));
   }
 
   /** The options of `turn.generate`, with the instructions and the history where they name none. */
