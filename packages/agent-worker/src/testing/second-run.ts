@@ -4,7 +4,7 @@
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { unsettled } from "../core/index.ts";
-import { type StepBegin, withoutTransient } from "../services/effects/transient-values.ts";
+import { type StepBegin, withoutTransient } from "../services/effects/guesses/transient-values.ts";
 import type { EffectRecorder, StepOutcome } from "../services/ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 

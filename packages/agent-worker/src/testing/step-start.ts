@@ -1,7 +1,7 @@
 /** Runs one start of a step in this thread, with the worker's own runner. */
 import type { Dispatch } from "@triad/protocol";
 import type { TeamDefinition } from "../define.ts";
-import { watchTransientValues } from "../services/effects/transient-values.ts";
+import { watchTransientValues } from "../services/effects/guesses/transient-values.ts";
 import type { Clock, StepOutcome } from "../services/ports.ts";
 import { StepRunner } from "../services/steps/step-runner.ts";
 import type { TurnSurroundings } from "../services/steps/turn-surroundings.ts";

@@ -1,11 +1,12 @@
 /** Converts an effect's input to what the log keeps: digests, and the beginning of the text for people. */
-import { type Canonical, encodeCanonical, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
-import { likeOf, particularsOf, type SoughtEffect, settledLike, sketchOf } from "../../core/index.ts";
-import { sha256 } from "../../sha256.ts";
+import { type Json, limits, TriadError, utf8Length } from "@triad/protocol";
+import { type SoughtEffect, settledLike } from "../../core/index.ts";
 import { type EffectCall, kindOf } from "./effect-call.ts";
+import { likenessOf } from "./guesses/likeness.ts";
+import type { StepBegin } from "./guesses/transient-values.ts";
+import { digestOf } from "./input-digest.ts";
 import { shortenedPrompt } from "./shortened-prompt.ts";
 import { valueToText } from "./stored-value.ts";
-import { type StepBegin, withoutTransient } from "./transient-values.ts";
 
 export interface ReadInput {
   readonly sought: SoughtEffect;
@@ -17,15 +18,8 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   const { name, input, lasting: told, id, words, question } = call;
   const { text, value } = jsonOf(name, input);
   const inputDigest = digestOf(value);
-  const lasting = withoutTransient(told === undefined ? value : jsonOf(name, told).value, begin);
-  const isIdentified = id !== undefined;
-  const like = likeOf({
-    isIdentified,
-    digest: digestOf(lasting),
-    version: begin.version,
-    ...(words === undefined ? {} : { words: readWords(words, question !== undefined, begin) }),
-  });
-  const digests = isIdentified ? { inputDigest: digestOf({ id }), plainDigest: inputDigest } : { inputDigest };
+  const like = likenessOf(call, told === undefined ? value : jsonOf(name, told).value, begin);
+  const digests = id !== undefined ? { inputDigest: digestOf({ id }), plainDigest: inputDigest } : { inputDigest };
   const asks = question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const shown = kindOf(call).operation === "chat" ? shortenedPrompt(value, text, limits.INPUT_SHOWN_BYTES_MAX) : text;
   return {
@@ -38,13 +32,6 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
 export function settled(input: ReadInput): ReadInput {
   return { ...input, sought: { ...input.sought, like: settledLike(input.sought.like) } };
 }
-
-function readWords(words: string, isQuestion: boolean, begin: StepBegin): { readonly particulars: string; readonly sketch: string } {
-  const lasting = withoutTransient(words, begin) as string;
-  return { particulars: digestOf(particularsOf(lasting, isQuestion)), sketch: sketchOf(lasting) };
-}
-
-const digestOf = (value: Json): string => sha256(encodeCanonical(value as Canonical));
 
 /** Uses JSON, by which the first release compared inputs. Inputs that JSON can't tell apart, such as two maps, use the format of stored-value.ts. */
 function jsonOf(name: string, input: unknown): { readonly text: string; readonly value: Json } {
