@@ -8,6 +8,7 @@ import { mcpSuite, trustedModelSuite } from "./protocols/mcp.ts";
 import { ownChatsSuite } from "./protocols/own-chats.ts";
 import { randomChatsSuite } from "./protocols/random-chats.ts";
 import { remoteCallSuite } from "./protocols/remote-calls.ts";
+import { checkedAnswersSuite, roundsSuite } from "./protocols/rounds.ts";
 
 const house = new House();
 
@@ -21,3 +22,5 @@ describe("an MCP client whose model may approve", () => trustedModelSuite(new Ho
 describe("an A2A client", () => a2aSuite(house));
 describe("an internal agent", () => internalAgentSuite(house));
 describe("a call of an agent elsewhere", () => remoteCallSuite(house));
+describe("a team with instructions", () => roundsSuite(new House({ team: "rounds.ts" })));
+describe("a team with instructions whose answers are checked", () => checkedAnswersSuite(new House({ team: "checked-rounds.ts" })));

@@ -10,12 +10,13 @@ import { startTriad } from "../../packages/cli/src/start.ts";
 
 const TEAM = `import { defineTeam } from "@triad/agent-worker";
 const step = async (turn) => turn.finish({ output: "heard " + (await turn.ask("Which colour?")) });
-export default defineTeam({ name: "t", agents: [{ name: "painter", prompt: { template: "x", version: 1 }, step }] });
+const guardrails = [(turn) => (turn.input === "graffiti" ? "No." : undefined)];
+export default defineTeam({ name: "t", guardrails, agents: [{ name: "painter", prompt: { template: "x", version: 1 }, step }] });
 `;
 
 interface Hook {
   readonly id: string;
-  readonly body: { readonly type: string; readonly data: { readonly output?: string } };
+  readonly body: { readonly type: string; readonly data: { readonly output?: string; readonly refusal?: string } };
 }
 
 const hooks: Hook[] = [];
@@ -63,6 +64,8 @@ it("a question and an end are told until they are accepted, also after a restart
   await eventually("the end is told", async () =>
     hooks.some(({ body }) => body.type === "task.completed" && body.data.output === "heard blue"),
   );
+  await triad.submit({ input: "graffiti" });
+  await eventually("a refusal is told", async () => hooks.some(({ body }) => body.data.refusal === "input" && body.data.output === "No."));
   const count = hooks.length;
   await new Promise((resolve) => setTimeout(resolve, 600));
   expect(hooks).toHaveLength(count);

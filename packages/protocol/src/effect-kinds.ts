@@ -71,7 +71,12 @@ const KINDS: readonly EffectKind[] = [
     work: "model",
     operation: "chat",
     labels: { input: "Prompt of the model call", output: "Model's answer", ended: "answered" },
-    title: ({ input }) => withModel("model call", input),
+    title: ({ input, fallback, isSummary }) => {
+      const title = isSummary === true ? "model call for a summary" : "model call";
+      return fallback === undefined
+        ? withModel(title, input)
+        : `${title}, ${withoutServer(fallback)} in place of ${modelName(input) ?? "the first"}`;
+    },
     input: promptOf,
     output: answerText,
   },
@@ -131,8 +136,11 @@ export function modelOf(input: string = ""): string | undefined {
 
 /** The model for people. Of `openai-compatible:URL#name`, the name is enough. */
 export function modelName(input?: string): string | undefined {
-  return modelOf(input)?.replace(/^.*#/s, "");
+  const model = modelOf(input);
+  return model === undefined ? undefined : withoutServer(model);
 }
+
+const withoutServer = (model: string): string => model.replace(/^.*#/s, "");
 
 function withModel(title: string, input?: string): string {
   const model = modelName(input);

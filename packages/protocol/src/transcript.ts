@@ -8,9 +8,6 @@ import { ALL_EVENT_TYPES } from "./enums.ts";
 import { FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
 import { factsDeltaSchema, optional, type Shape, text, whole } from "./schema-parts.ts";
 
-/** The author of what the cluster itself tells a conversation, in an `observed` event with a step. No agent can have this name. */
-export const CLUSTER_VOICE = "[triad]";
-
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll } from "vitest";
 import { ClusterFiles } from "../../../packages/cli/src/cluster/cluster-files.ts";
 import { type OneProcess, startOneProcess } from "../../../packages/cli/src/cluster/one-process.ts";
 
-const TOKEN = "the-owners-token";
+export const TOKEN = "the-owners-token";
 const KEYS = {
   full: { space: "acme", can: ["submit", "read", "answer"] },
   renewed: { space: "acme", can: ["submit", "read", "answer"] },
@@ -20,6 +20,8 @@ const KEYS = {
 
 interface Settings {
   readonly mcpModelApproves?: boolean;
+  /** A file in teams/. */
+  readonly team?: string;
 }
 
 export class House {
@@ -58,10 +60,10 @@ export class House {
       fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), authorization: `Bearer ${key}` } });
   }
 
-  async #start(settings: Settings): Promise<void> {
+  async #start({ team = "protocols.ts", ...settings }: Settings): Promise<void> {
     this.folder = mkdtempSync(join(tmpdir(), "triad-protocols-"));
     this.#running = await startOneProcess({
-      ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams/protocols.ts") },
+      ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams", team) },
       ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token: TOKEN, log: pino({ level: "silent" }) },
       ...settings,
       onFatal: (error) => {

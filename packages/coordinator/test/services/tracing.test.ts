@@ -8,7 +8,7 @@ import { samplerOf } from "../../src/api/tracing/trace-sampler.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { TaskRecord } from "../../src/rules/state/records.ts";
 import { ObservedState } from "../observer/observed-state.ts";
-import { fenceOf, openTask, pick, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
+import { fenceOf, finished, openTask, pick, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 
 /** A task whose only step asks a model and fails with an error that quotes the answer. */
 async function traceOf(model: string, name = "generate"): Promise<readonly TraceSpan[]> {
@@ -46,6 +46,27 @@ describe("a trace", () => {
     const [, agent, , chat] = await traceOf(declared);
     expect(chat?.name).toBe(`chat ${name}`);
     for (const span of [agent, chat]) expect(span?.attributes).toMatchObject({ "gen_ai.request.model": name, ...more });
+  });
+
+  test("has one span for the rounds of an agent, with the model that answered in each, and names a refusal", async () => {
+    const state = new ObservedState();
+    state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
+    state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] }), 2_000);
+    for (const step of [1, 2]) {
+      const place = { task: "t", step, member: 0, fence: fenceOf(state, "t"), n: 1 };
+      const value = JSON.stringify({ text: "", ...(step === 2 ? { fallback: "openai:spare" } : {}) });
+      state.one(
+        { type: "EffectIntended", ...place, name: "generate", inputDigest: "x", input: '{"model":"openai:first"}', onDoubt: "sameKey" },
+        2_100,
+      );
+      state.one({ type: "EffectDone", ...place, outcome: { kind: "returned", value } }, 2_100);
+      const goesOn = { goesOn: "round", round: "{}", assign: [pick(state, "t", 2, "alice", "w1")] } as const;
+      state.one(finished(state, "t", step === 1 ? goesOn : { refusal: "output" }), 2_100);
+    }
+    const [task, agent, ...calls] = await taskTrace(state, state.records.get(keys.task("t")) as TaskRecord, async () => "", sha256);
+    expect(task?.attributes).toMatchObject({ "triad.task.refusal": "output" });
+    expect(agent).toMatchObject({ name: "invoke_agent alice", attributes: { "triad.first_step": 1, "triad.step": 2 } });
+    expect(calls).toMatchObject(["chat first", "chat spare"].map((name) => ({ name, parentId: agent?.spanId })));
   });
 
   test("names the vector of a text by its own operation", async () => {

@@ -6,7 +6,7 @@
  * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum over coordinators would be too high.
  * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those listed here. All others become `other`.
  */
-import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits } from "@triad/protocol";
+import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits, REFUSALS } from "@triad/protocol";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { BoundedLabel } from "./bounded-label.ts";
 import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
@@ -60,6 +60,11 @@ export class Metrics {
   readonly routeSeconds: Histogram = this.#latency("triad_route_seconds", "Time of one routing decision.");
 
   readonly handoffs: Counter = this.#counter("triad_handoffs_total", `Committed hand-offs from agent to agent. ${FROM_LOG}`);
+  readonly refusals: Counter<"refusal"> = this.#labelled(
+    "triad_guardrail_refusals_total",
+    `Tasks in which a guardrail refused the message (\`input\`) or the answer (\`output\`). They also count as completed. ${FROM_LOG}`,
+    "refusal",
+  );
   readonly tasksRunning: Gauge = this.#gauge("triad_tasks_running", `Tasks that have been accepted and have not ended. ${FROM_LOG}`);
   readonly tasksWaiting: Gauge<"for">;
   /** A counter, not a gauge: a coordinator whose state differs stops within a heartbeat, possibly between two scrapes. */
@@ -147,6 +152,7 @@ export class Metrics {
 
     this.#tasks = this.#labelled("triad_tasks_total", `Tasks that ended, by status. ${FROM_LOG}`, "status");
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
+    for (const refusal of REFUSALS) this.refusals.inc({ refusal }, 0);
     const rejected = this.#labelled(
       "triad_step_rejected_total",
       "Negotiated steps that were refused or shortened. This is a sample: each scrape looks only at the latest step. Take the maximum over coordinators, not the sum.",

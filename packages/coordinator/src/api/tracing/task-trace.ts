@@ -10,7 +10,11 @@
 import { type AttemptView, type EffectView, ERRORS, effectKind, isErrorCode, modelOf, type TaskError, TOOL_PREFIX } from "@triad/protocol";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records.ts";
-import { type ReadBody, stepWork } from "../views/step-work.ts";
+import { type Joined, joinRounds } from "../views/joined-rounds.ts";
+import { Pace } from "../views/pace.ts";
+import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";
+import { endingOf } from "../views/task-summary.ts";
+import { stepsOf } from "../views/task-view.ts";
 import { modelAttributes, NO_PROVIDER } from "./model-attributes.ts";
 
 export interface TraceSpan {
@@ -43,6 +47,9 @@ export async function taskTrace(
   const traceId = digest(`trace ${rootOf(history, task)}`).slice(0, TRACE_ID_LENGTH);
   const ids: Ids = (...parts) => digest(parts.join(" ")).slice(0, SPAN_ID_LENGTH);
   const endMs = task.endedAt ?? task.openedAt;
+  const pace = new Pace();
+  const { refusal, steeredBy } = endingOf(task);
+  const failure = failureOf(steeredBy === undefined ? task.error : null);
   const spans: TraceSpan[] = [
     {
       ...{ traceId, spanId: ids("task", task.id), name: "triad.task", kind: "server", startMs: task.openedAt, endMs },
@@ -52,19 +59,30 @@ export async function taskTrace(
       attributes: {
         "triad.task.id": task.id,
         "triad.task.status": task.status,
+        ...(refusal === undefined ? {} : { "triad.task.refusal": refusal }),
+        ...(steeredBy === undefined ? {} : { "triad.task.steered_by": steeredBy }),
         "gen_ai.conversation.id": task.conversation,
         ...usageOf(task.usage),
-        ...failureOf(task.error).attributes,
+        ...failure.attributes,
       },
-      ...failureOf(task.error).status,
+      ...failure.status,
     },
   ];
   // One more, because a failed task has a step that was never committed.
-  for (let n = 1; n <= task.steps + 1; n++) {
-    const step = history.step(task.id, n);
-    const { effects, failedAttempts } = await stepWork(history, task, n, readBody);
-    if (step === undefined && effects.length + failedAttempts.length === 0) continue;
-    spans.push(...stepSpans({ task, n, step, effects, failedAttempts, endMs, traceId }, ids));
+  for (const step of [...joinRounds(await stepsOf(history, task)), undefined]) {
+    const n = step?.n ?? task.steps + 1;
+    const spanId = ids("step", task.id, n);
+    const calls: TraceSpan[] = [];
+    let first: StepWork | undefined;
+    for (let round = step?.joined?.from ?? n; round <= n; round++) {
+      const work = await stepWork(history, task, round, readBody);
+      first ??= work;
+      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids));
+      if (pace.took()) await pace.rest();
+    }
+    if (first === undefined || (step === undefined && first.effects.length + first.failedAttempts.length === 0)) continue;
+    spans.push(agentSpan({ task, n, ...first, endMs, traceId }, step, spanId, ids));
+    for (const call of calls) spans.push(call);
   }
   return spans;
 }
@@ -82,52 +100,60 @@ function rootOf(history: HistoryReader, task: TaskRecord): string {
 interface Worked {
   readonly task: TaskRecord;
   readonly n: number;
-  readonly step: StepRecord | undefined;
   readonly effects: readonly EffectView[];
   readonly failedAttempts: readonly AttemptView[];
   readonly endMs: number;
   readonly traceId: string;
 }
 
-function stepSpans({ task, n, step, effects, failedAttempts, endMs, traceId }: Worked, ids: Ids): readonly TraceSpan[] {
+/** The rounds of an agent are one span. `effects` and `failedAttempts` are those of the first. */
+function agentSpan(
+  { task, n, effects, failedAttempts, endMs, traceId }: Worked,
+  step: Joined<StepRecord> | undefined,
+  spanId: string,
+  ids: Ids,
+): TraceSpan {
   const begins = [...effects.map(({ startedAt }) => startedAt), ...failedAttempts.map(({ startedAt }) => startedAt)].flatMap((at) =>
     at === undefined ? [] : [Date.parse(at)],
   );
   const startMs = Math.min(...begins, step?.startedAt ?? Number.POSITIVE_INFINITY);
   const agent = step?.agent ?? failedAttempts.at(-1)?.agent ?? "";
-  const spanId = ids("step", task.id, n);
-  const place = { traceId, parentId: spanId };
   const models = effects.flatMap((effect) => (effectKind(effect).operation === "chat" ? (modelOf(effect.input) ?? []) : []));
   const failed = step === undefined ? failureOf(task.error ?? { code: task.status, message: "" }) : failureOf(null);
-  return [
-    {
-      ...{
-        traceId,
-        spanId,
-        parentId: ids("task", task.id),
-        name: `invoke_agent ${agent}`,
-        kind: "internal",
-        startMs,
-        endMs: step?.finishedAt ?? endMs,
-      },
-      attributes: {
-        "gen_ai.operation.name": "invoke_agent",
-        ...(models[0] === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(models[0])),
-        "gen_ai.agent.name": agent,
-        "gen_ai.conversation.id": task.conversation,
-        "triad.step": n,
-        ...(step === undefined
-          ? {}
-          : {
-              "triad.worker": step.worker,
-              "triad.attempt": step.attempt,
-              "triad.routing.reason": step.routing.reason,
-              ...usageOf(step.usage),
-            }),
-        ...failed.attributes,
-      },
-      ...failed.status,
+  return {
+    ...{
+      traceId,
+      spanId,
+      parentId: ids("task", task.id),
+      name: `invoke_agent ${agent}`,
+      kind: "internal",
+      startMs,
+      endMs: step?.finishedAt ?? endMs,
     },
+    attributes: {
+      "gen_ai.operation.name": "invoke_agent",
+      ...(models[0] === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(models[0])),
+      "gen_ai.agent.name": agent,
+      "gen_ai.conversation.id": task.conversation,
+      "triad.step": n,
+      ...(step?.joined === undefined ? {} : { "triad.first_step": step.joined.from }),
+      ...(step === undefined
+        ? {}
+        : {
+            "triad.worker": step.worker,
+            "triad.attempt": step.attempt,
+            "triad.routing.reason": step.routing.reason,
+            ...usageOf(step.usage),
+          }),
+      ...failed.attributes,
+    },
+    ...failed.status,
+  };
+}
+
+function workSpans({ task, n, effects, failedAttempts, endMs, traceId }: Worked, parentId: string, ids: Ids): readonly TraceSpan[] {
+  const place = { traceId, parentId };
+  return [
     ...failedAttempts.map(({ member, attempt, startedAt, endedAt, worker, error }, k): TraceSpan => {
       const times = { startMs: Date.parse(startedAt), endMs: Date.parse(endedAt) };
       const failure = failureOf(error);
@@ -157,7 +183,7 @@ function effectSpan(
   if (startedAt === undefined || work === "note") return [];
   const times = { startMs: Date.parse(startedAt), endMs: endedAt === undefined ? endMs : Date.parse(endedAt) };
   const { status, attributes: failure } = failureOf(error);
-  const model = work === "model" ? modelOf(input) : undefined;
+  const model = work === "model" ? (effect.fallback ?? modelOf(input)) : undefined;
   const called: Readonly<Record<string, string | number>> =
     work === "model"
       ? { ...(model === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(model)), ...usageOf(usage) }

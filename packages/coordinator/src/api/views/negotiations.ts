@@ -65,7 +65,7 @@ export class Negotiations {
       const step = stepAt(n);
       if (step === undefined) return negotiated;
       replay(negotiated, step);
-      if (pace.took(STEP_COST)) await pace.rest();
+      if (pace.took(step.outcome === "continue" ? 0 : STEP_COST)) await pace.rest();
     }
     this.kept.set(task, negotiated, ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length);
     return negotiated;
@@ -91,11 +91,12 @@ export class Negotiations {
   }
 }
 
-/** A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation begins after it. */
+/** A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation begins after it. A round has no output, so it moves nothing. */
 function replay(negotiated: Negotiated, step: StepRecord): void {
   const { agent, facts, terms, fences, agreement } = step;
-  const move = terms === undefined ? undefined : negotiated.team.step(agent, textOf(step), facts, terms);
-  negotiated.agreements.push(agreement ?? negotiated.team.agreement);
+  const isRound = step.outcome === "continue";
+  const move = terms === undefined || isRound ? undefined : negotiated.team.step(agent, textOf(step), facts, terms);
+  negotiated.agreements.push(agreement ?? (isRound ? (negotiated.agreements.at(-1) ?? 1) : negotiated.team.agreement));
   negotiated.fence = fences[0];
   negotiated.secantSquare = move?.secantSquare ?? 0;
   negotiated.rejected = move?.rejected ?? null;

@@ -7,6 +7,7 @@ import {
   bodyHead,
   type EffectOutcome,
   type EffectView,
+  effectKind,
   type Json,
   type StoredBody,
   type Usage,
@@ -68,6 +69,7 @@ function attemptView({ attempt, agent, worker, startedAt, endedAt, error, stack 
 
 async function effectView(effect: EffectRecord, member: number, room: { bytes: number }, readBody: ReadBody): Promise<EffectView> {
   const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } = effect;
+  const ended = outcome === null ? {} : await outcomeView(outcome, room, readBody);
   return {
     n,
     member,
@@ -79,7 +81,9 @@ async function effectView(effect: EffectRecord, member: number, room: { bytes: n
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(by === undefined ? {} : { answeredBy: by }),
     ...(who === undefined ? {} : { sentBy: who }),
-    ...(outcome === null ? {} : await outcomeView(outcome, room, readBody)),
+    ...ended,
+    ...(effectKind(effect).operation === "chat" ? answerNotes(ended.output) : {}),
+    ...(outcome?.kind === "returned" && outcome.facts !== undefined ? { facts: outcome.facts } : {}),
     ...(startedAt === undefined ? {} : { startedAt: iso(startedAt) }),
     ...(endedAt === undefined ? {} : { endedAt: iso(endedAt) }),
   };
@@ -100,6 +104,11 @@ async function outcomeView(
     if (output !== undefined) return { output, ...usageOf(output) };
   }
   return { output: bodyHead(outcome.value), outputBytes: bytes };
+}
+
+function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {
+  const { fallback, summaryUpTo } = fieldsOf(output);
+  return { ...(typeof fallback === "string" ? { fallback } : {}), ...(summaryUpTo === undefined ? {} : { isSummary: true }) };
 }
 
 /** The usage that a model's answer reports. */

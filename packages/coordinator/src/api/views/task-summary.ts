@@ -4,6 +4,7 @@ import {
   type GoesOnView,
   type Labels,
   labelsOf,
+  type Refusal,
   type TaskError,
   type TaskStatus,
   type Usage,
@@ -21,23 +22,35 @@ interface TaskSummary extends GoesOnView, Labels {
   readonly openedAt: string;
   readonly endedAt?: string;
   readonly error?: TaskError;
+  readonly refusal?: Refusal;
+  readonly steeredBy?: string;
+  readonly rounds?: number;
   readonly usage?: Usage;
   readonly calledBy?: CallerView;
 }
 
 export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
-  const { parent, endedAt, error, usage } = task;
+  const { parent, endedAt, error, usage, rounds } = task;
   const calledBy = parent && { task: parent.task, step: parent.step, conversation: state.task(parent.task)?.conversation ?? "" };
   return {
     status: task.status,
     openedAt: iso(task.openedAt),
     ...(endedAt === null ? {} : { endedAt: iso(endedAt) }),
     ...(error === null ? {} : { error }),
+    ...endingOf(task),
+    ...(rounds === undefined ? {} : { rounds: rounds.count }),
     ...(usage === undefined ? {} : { usage }),
     ...goesOnView(task),
     ...labelsOf(task),
     ...(calledBy === undefined ? {} : { calledBy }),
   };
+}
+
+/** What the status does not say: a completed task may be a refusal, and the work of a cancelled one may go on. */
+export function endingOf({ refusal, status, error }: TaskRecord): Pick<TaskSummary, "refusal" | "steeredBy"> {
+  if (refusal !== undefined) return { refusal };
+  const { steeredBy } = (status === "cancelled" ? (error?.details ?? {}) : {}) as { readonly steeredBy?: unknown };
+  return typeof steeredBy === "string" ? { steeredBy } : {};
 }
 
 export function goesOnView(task: TaskRecord): GoesOnView {

@@ -14,7 +14,8 @@ const STATES: Readonly<Record<TaskStatus, string>> = {
   ...{ queued: "submitted", running: "working", waiting: "working" },
   ...{ completed: "completed", failed: "failed", expired: "failed", cancelled: "canceled" },
 };
-export const stateOf = ({ task, question }: Standing): string => (question === undefined ? STATES[task.status] : "input-required");
+export const stateOf = ({ task, question }: Standing): string =>
+  question !== undefined ? "input-required" : task.refusal === undefined ? STATES[task.status] : "rejected";
 export const stateName = (state: string): string => `TASK_STATE_${state.toUpperCase().replace("-", "_")}`;
 
 const KINDS = { task: "task", statusUpdate: "status-update", artifactUpdate: "artifact-update" } as const;
@@ -74,7 +75,7 @@ export class ShownTask {
   }
 
   private statusOf(standing: Standing, complaint: string | undefined): object {
-    const { id, error, endedAt } = standing.task;
+    const { id, error, endedAt, refusal } = standing.task;
     const { question } = standing;
     if (question !== undefined) {
       const { choices, schema } = question;
@@ -82,7 +83,8 @@ export class ShownTask {
       const messageId = complaint === undefined ? question.id : crypto.randomUUID();
       return this.status(stateOf(standing), messageId, [this.part("text", questionText(question, complaint)), ...rules]);
     }
-    const reason = error === null ? [] : [this.part("text", `${error.code}: ${error.message}`)];
+    const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;
+    const reason = why === undefined ? [] : [this.part("text", why)];
     return { ...this.status(stateOf(standing), `${id}-end`, reason), ...(endedAt === null ? {} : { timestamp: iso(endedAt) }) };
   }
 

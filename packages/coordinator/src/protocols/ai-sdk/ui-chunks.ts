@@ -115,6 +115,8 @@ export class UiChunks {
     yield* this.endText();
     yield { type: "finish-step" };
     if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
+    else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };
+    else if (part.steeredBy !== undefined) yield { type: "finish", finishReason: "stop" };
     else if (part.status === "completed") yield { type: "finish", finishReason: part.cutShort === true ? "length" : "stop" };
     else if (part.status === "cancelled") yield { type: "abort", reason: part.error?.message ?? "the task was cancelled" };
     else yield { type: "error", errorText: part.error?.message ?? `The task has ended: ${part.status}.` };

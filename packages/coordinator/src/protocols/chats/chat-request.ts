@@ -103,7 +103,12 @@ export class ChatDigests {
     return this.owned("chat", [trimmed(counted), counted.map(({ name }) => name), after]);
   }
 
-  /** The same in the form of feature level 2, which knows no headers and leaves system messages out. */
+  /** Of the user's messages alone. */
+  asked(said: readonly Said[]): string {
+    return this.owned("asked", trimmed(said.filter(({ by }) => by === "user")));
+  }
+
+  /** `chat` in the form of feature level 2, which knows no headers and leaves system messages out. */
   chatByKey(said: readonly Said[]): string {
     return this.byKey(this.request.inBody, trimmed(spoken(said)));
   }

@@ -5,6 +5,7 @@
  *   becomes part of a new conversation. That costs facts, but keeps out other people's chats, and what a person has taken back.
  * - C2: A repeated request gets the same task, at every coordinator (rules/state/requests.ts).
  * - C3: No message is dropped. One that can't be the answer to a question any more opens a task, and agents are told system messages that have changed.
+ * - C4: A message steers the task before it, if an agent with instructions still works on that one (unfinished-task.ts).
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import type { SubmitRequest } from "../../api/requests/api.ts";
@@ -16,7 +17,8 @@ import { Session } from "../session/session.ts";
 import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
 import { type Earlier, earlierTask } from "./earlier-task.ts";
-import { historyOf, observed, systemMessages, wasTold } from "./history.ts";
+import { historyOf, observed, systemMessages, unheardWith, wasTold } from "./history.ts";
+import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
 
 export interface ChatTask {
   readonly task: string;
@@ -71,16 +73,37 @@ class ChatMessage {
     const { state } = ports;
     if (request.after !== undefined) return this.follow(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean => sender.repeats === true && answersTo(state, task).includes(answerId.whole);
-    const taken = await this.takeAfter(earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer));
+    const earlier = earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
+    const taken = (await this.takeUnfinished(earlier)) ?? (await this.takeAfter(earlier));
     if (findsChatsByKey(ports.level())) await this.note(digests.chatByKey(request.said), taken.task);
     return taken;
+  }
+
+  /** Returns nothing if the chat has the answer to its previous message, or if the task of that message is not known. */
+  private async takeUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
+    const { ports, request, digests } = this;
+    const previous = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
+    if (earlier !== undefined && (previous < this.lastAnswer || this.isAnswer(earlier))) return undefined;
+    const unfinished = await unfinishedTask(ports, request, digests, previous);
+    if (unfinished === undefined) return undefined;
+    const question = questionIn(ports.state, unfinished);
+    const task = await this.continued(unfinished, Math.max(previous, this.lastAnswer));
+    // The conversation has taken the message as the answer to a question with `inChat`.
+    if (task === unfinished.id && question !== undefined) return shownAfter(unfinished, question);
+    return task === undefined ? undefined : this.opened(task);
+  }
+
+  private isAnswer({ task, question }: Earlier): boolean {
+    return (
+      question !== undefined && (question.isOpen || this.hasAnswered(task) || gotAnswer(this.ports.state, question, this.answerText()))
+    );
   }
 
   private async takeAfter(earlier: Earlier | undefined): Promise<ChatTask> {
     if (earlier?.question === undefined) return this.open(earlier?.task);
     const { state } = this.ports;
     const { task, question } = earlier;
-    if (question.isOpen || this.hasAnswered(task) || gotAnswer(state, question, this.answerText())) return this.answer(task, question);
+    if (this.isAnswer(earlier)) return this.answer(task, question);
     // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
     const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
     return this.open(task.phase === "ended" && !isEdit ? task : undefined);
@@ -123,19 +146,27 @@ class ChatMessage {
 
   /** @param unsent what was said before the messages of the request */
   private async open(earlier: TaskRecord | undefined, unsent: () => readonly Said[] = () => []): Promise<ChatTask> {
-    const task = (await this.continued(earlier)) ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)]));
+    const task = await this.continued(earlier, this.lastAnswer);
+    return this.opened(task ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)])));
+  }
+
+  private opened(task: string): ChatTask {
     return { task, left: () => this.session.left(this.sender.digest, task) };
   }
 
-  /** Follows C1. Returns nothing if the conversation has gone on. */
-  private async continued(earlier: TaskRecord | undefined): Promise<string | undefined> {
+  /** Follows C1. Returns nothing if the conversation has gone on. @param known the place of the last message that the conversation has */
+  private async continued(earlier: TaskRecord | undefined, known: number): Promise<string | undefined> {
     const { state } = this.ports;
     const { said } = this.request;
     if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place) return undefined;
-    const system = systemMessages(said.slice(0, this.lastAnswer + 1));
+    const system = systemMessages(said.slice(0, known + 1));
     const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system; // Follows C3.
+    const history = [...changed, ...unheardWith(state, earlier), ...said.slice(known + 1, -1)];
+    const steers = earlier.phase !== "ended" && isInstructed(state, earlier); // Follows C4.
     try {
-      return await this.submit({ conversation: earlier.conversation }, [...changed, ...said.slice(this.lastAnswer + 1, -1)], earlier.id);
+      const task = await this.submit({ conversation: earlier.conversation, ...(steers ? { whenBusy: "steer" } : {}) }, history, earlier.id);
+      if (steers) await this.note(this.digests.asked(said), task);
+      return task;
     } catch (error) {
       // Another request has continued the same chat at this moment.
       if (error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") return undefined;
@@ -143,7 +174,7 @@ class ChatMessage {
     }
   }
 
-  private submit(where: Pick<SubmitRequest, "conversation">, history: readonly Said[], follows?: string): Promise<string> {
+  private submit(where: Pick<SubmitRequest, "conversation" | "whenBusy">, history: readonly Said[], follows?: string): Promise<string> {
     const { said, agent } = this.request;
     const { user } = namesOf(this.request);
     const input = said.at(-1)?.text ?? "";

@@ -30,7 +30,8 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
   const { state, request, digests } = search;
   const { said, caller, inBody, inHeaders } = request;
   if (lastAnswer < 0) return undefined;
-  const before = said.slice(0, lastAnswer);
+  // In the Responses API, a task has a message for each round.
+  const before = said.slice(0, said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1);
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
     chosen(search, fitting(state, tasks, said[lastAnswer]?.text ?? ""), names, before);
   const own = tasksOf(state, digests.chat(before));

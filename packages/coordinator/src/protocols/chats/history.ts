@@ -4,15 +4,20 @@ import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { Said } from "./chat-request.ts";
 
-/** What was said in a conversation up to the end of this task. */
+/** What was said in a conversation up to the end of this task. No agent has heard a message that a guardrail refused. */
 export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
     const task = state.task(id);
-    if (task === undefined || task.place > last.place) return [];
+    if (task === undefined || task.place > last.place || task.refusal === "input") return [];
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
     return [...observations, { by: "user", text: input }, { by: "assistant", text: output }];
   });
+}
+
+/** The earlier messages that came with a refused one. They have left the conversation with it. */
+export function unheardWith(state: StateReader, { id, refusal }: TaskRecord): readonly Said[] {
+  return refusal === "input" ? (state.input(id)?.observations ?? []).filter(({ by }) => by !== "system") : [];
 }
 
 export const systemMessages = (said: readonly Said[]): readonly Said[] =>

@@ -6,7 +6,9 @@ import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { quoted } from "../../api/http/problems.ts";
+import { endingOf } from "../../api/views/task-summary.ts";
 import { findsChatsByKey } from "../../rules/released/older-levels.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
 import { openQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
@@ -113,8 +115,10 @@ async function* run(session: Session, { task, complaint, digest, was }: Begun, c
   const { question } = standing;
   if (question !== undefined && was === undefined && showsForm(session, question, client))
     yield { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint) } };
-  else yield toolResult(session, standing, complaint !== undefined || (standing.task.error !== null && was !== "cancelled"), complaint);
+  else yield toolResult(session, standing, complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"), complaint);
 }
+
+const hasFailed = (task: TaskRecord): boolean => task.error !== null && endingOf(task).steeredBy === undefined;
 
 const showsForm = (session: Session, question: Question, { hasForms }: Client): boolean =>
   hasForms && session.mayAnswer(question) && allows(session.caller, "read");
@@ -122,9 +126,11 @@ const showsForm = (session: Session, question: Question, { hasForms }: Client): 
 async function* progress(session: Session, task: string, signal: AbortSignal): AsyncGenerator<string> {
   const late = new AbortController();
   const cancel = session.ports.clock.schedule(WAIT_MS, () => late.abort());
+  let goesOn = false;
   try {
     for await (const part of session.follow(task, AbortSignal.any([signal, late.signal]))) {
-      if (part.type === "step") yield `${part.agent || "An ensemble"} works on it.`;
+      if (part.type === "step" && !goesOn) yield `${part.agent || "An ensemble"} works on it.`;
+      if (part.type === "stepEnd") goesOn = part.goesOn === true;
       if (part.type === "call") yield `The tool ${part.tool} is called.`;
     }
   } finally {

@@ -1,5 +1,6 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
+import { endingOf } from "../../api/views/task-summary.ts";
 import { isApproval, type Question, questionText } from "../parts/questions.ts";
 import type { Session, ShownAgent, Standing } from "../session/session.ts";
 
@@ -53,6 +54,7 @@ export function toolResult(session: Session, standing: Standing, isError: boolea
     task: id,
     conversation,
     status: record.phase === "ended" ? status : question === undefined ? "running" : "waiting",
+    ...endingOf(record),
     questionId: question?.id,
     schema: question?.schema,
   };
@@ -60,9 +62,12 @@ export function toolResult(session: Session, standing: Standing, isError: boolea
   return { content: content(text, JSON.stringify(about)), structuredContent: { ...about, text }, isError };
 }
 
-function textOf(session: Session, { task: { error }, question, output }: Standing, complaint: string | undefined): string {
+function textOf(session: Session, { task, question, output }: Standing, complaint: string | undefined): string {
   if (output !== undefined) return output;
   if (question !== undefined && needsPerson(session, question)) return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined) return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
+  const { error } = task;
+  if (endingOf(task).steeredBy !== undefined)
+    return "A newer message has taken over. Call the tool `get` with the task in `steeredBy` for the answer.";
   return error === null ? "The task goes on. Call the tool `get` for its result." : `${error.code}: ${error.message}`;
 }

@@ -4,7 +4,7 @@
  */
 import type { Part, Usage } from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
-import { type AnswerEnd, type AnswerParts, Appended } from "./shown-answer.ts";
+import { type AnswerEnd, type AnswerParts, Appended, cutBy } from "./shown-answer.ts";
 
 export interface About {
   readonly id: string;
@@ -18,7 +18,10 @@ const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
   completion_tokens: tokensOut,
   total_tokens: tokensIn + tokensOut,
 });
-const reasonOf = (end: AnswerEnd): string => (end.type === "end" && end.cutShort === true ? "length" : "stop");
+const REASONS = { guardrail: "content_filter", length: "length", nothing: "stop" } as const;
+const reasonOf = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothing"];
+/** The text is also the content, because most chat programs show nothing else. */
+const refusalOf = (end: AnswerEnd): string | null => (end.type === "end" && end.refusal !== undefined ? end.output : null);
 const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits" ? end.questions.map((one) => questionText(one)) : []);
 
 /** The whole answer. Undefined if the client has gone. */
@@ -30,7 +33,7 @@ export async function completion(parts: AnswerParts, { id, model, created }: Abo
   const content = end.type === "end" ? end.output : questionsOf(end).join("\n\n");
   return {
     ...{ id, object: "chat.completion", created, model },
-    choices: [{ index: 0, message: { role: "assistant", content, refusal: null }, logprobs: null, finish_reason: reasonOf(end) }],
+    choices: [{ index: 0, message: { role: "assistant", content, refusal: refusalOf(end) }, logprobs: null, finish_reason: reasonOf(end) }],
     usage: usageOf(end.usage),
   };
 }
@@ -61,7 +64,8 @@ export async function* completionChunks(
       shown.breakHere();
       yield delta({ content: shown.add(question) });
     }
-    yield delta({}, reasonOf(end));
+    const refusal = refusalOf(end);
+    yield delta(refusal === null ? {} : { refusal }, reasonOf(end));
     if (withUsage) yield chunk([], usageOf(end.usage));
   } finally {
     await parts.return(undefined);

@@ -6,7 +6,7 @@ import type { CallPart, Json, Part, ResultPart, Usage } from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
 import type { About } from "./chat-completions.ts";
 import { TaskFailed } from "./errors.ts";
-import type { AnswerEnd, AnswerParts } from "./shown-answer.ts";
+import { type AnswerEnd, type AnswerParts, cutBy } from "./shown-answer.ts";
 
 interface TextContent {
   readonly type: "output_text";
@@ -84,12 +84,12 @@ export class Response {
       yield* this.write(questionText(question));
     }
     yield* this.close();
-    const isCut = end.type === "end" && end.cutShort === true;
-    const status = isCut ? "incomplete" : "completed";
+    const cut = cutBy(end);
+    const status = cut === undefined ? "completed" : "incomplete";
     const response = {
       ...this.whole(status),
       usage: usageOf(end.usage),
-      ...(isCut ? { incomplete_details: { reason: "max_output_tokens" } } : {}),
+      ...(cut === undefined ? {} : { incomplete_details: { reason: cut === "length" ? "max_output_tokens" : "content_filter" } }),
     };
     yield { type: `response.${status}`, response };
   }

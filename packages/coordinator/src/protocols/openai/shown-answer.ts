@@ -19,7 +19,7 @@ export async function* answerParts(parts: AsyncIterable<Part>, answered?: string
     if (part.type === "question") open.set(part.id, part);
     if (part.type === "answer") open.delete(part.id);
     if (part.type === "end") {
-      if (part.status !== "completed")
+      if (part.status !== "completed" && part.steeredBy === undefined)
         throw new TaskFailed(part.error ?? { code: "TRIAD_TASK_FAILED", message: `the task is ${part.status}` });
       return { ...part, usage: without(part.usage, before) };
     }
@@ -34,6 +34,12 @@ export async function* answerParts(parts: AsyncIterable<Part>, answered?: string
     }
   }
   return undefined;
+}
+
+/** Why an answer is not the whole one of its model. */
+export function cutBy(end: AnswerEnd): "guardrail" | "length" | undefined {
+  if (end.type !== "end") return undefined;
+  return end.refusal !== undefined ? "guardrail" : end.cutShort === true ? "length" : undefined;
 }
 
 const without = (all: Usage, before: Usage): Usage => ({

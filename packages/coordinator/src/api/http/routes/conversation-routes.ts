@@ -27,7 +27,8 @@ export function registerConversationRoutes(server: FastifyInstance, commands: Co
     handler: async (request, reply) => {
       const { id } = request.params;
       if (!isId(id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
-      return large.send(reply, await (await reads.current()).conversation(id, { verify: request.query.verify === "true" }));
+      const { verify, ...page } = request.query;
+      return large.send(reply, await (await reads.current()).conversation(id, { verify: verify === "true", ...page }));
     },
   });
   routes.delete("/v1/conversations/:id", {

@@ -2,7 +2,7 @@
 import { viewReportSchema } from "@triad/protocol";
 import { z } from "zod";
 import { facts, json, optional, time, whole } from "./parts.ts";
-import { calledView, goesOnView, requirements, stepView, taskError, taskSummarySchema, usage, waitingView } from "./tasks.ts";
+import { calledView, goesOnView, joinedView, requirements, stepView, taskError, taskSummarySchema, usage, waitingView } from "./tasks.ts";
 import { clusterView } from "./team.ts";
 
 const sentBy = optional(z.string()).describe(
@@ -38,6 +38,7 @@ const member = { step: whole, member: whole };
 export const startView = z.object({ ...member, agent: z.string(), worker: z.string(), attempt: whole, fence: whole, at: time });
 export const stepBarView = z.object({
   n: whole,
+  joined: optional(joinedView),
   agent: z.string(),
   worker: z.string(),
   attempt: whole,
@@ -75,7 +76,9 @@ export const taskTimelineView = z.object({
   asked: optional(z.array(askedView)).describe("The questions that it asked people, in order."),
   away: optional(z.array(awayView)).describe("Times when its steps slept or waited for tasks that they had called."),
   steps: z.array(stepBarView),
-  starts: z.array(startView).describe("Each assignment of a step to a worker."),
+  starts: z
+    .array(startView)
+    .describe("Each assignment of a step to a worker. Joined steps have their first one, with the number of the last."),
   stepsLeftOut: whole.describe("Number of earlier steps that are left out to keep this answer small."),
 });
 export const timelineView = z
@@ -106,6 +109,9 @@ export const effectView = z
     answeredBy: optional(z.string()).describe("Who answered, by the name that came with the answer."),
     sentBy,
     usage: optional(usage).describe("For a model call: its tokens and cost."),
+    fallback: optional(z.string()).describe("For a model call: the model that answered, if it is not the first of the agent's list."),
+    isSummary: optional(z.literal(true)).describe("The model was asked to sum up the conversation, because its context was full."),
+    facts: optional(facts).describe("For a tool call: the facts that it changed. null removes a fact."),
     call: optional(calledView).describe("For a call of another agent: the task that it opened."),
     startedAt: optional(time),
     endedAt: optional(time),

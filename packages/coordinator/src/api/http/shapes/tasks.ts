@@ -3,7 +3,7 @@
  * `TaskView`. Later versions may add fields, but remove none. Answers are not checked at run time: a mistake here must not keep a coordinator from showing a
  * committed task.
  */
-import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, TASK_STATUSES } from "@triad/protocol";
+import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, REFUSALS, TASK_STATUSES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
 
@@ -69,13 +69,18 @@ export const verdict = z
 
 export const usage = z.object({ tokensIn: whole, tokensOut: whole, costUsd: z.number() });
 
+export const joinedView = z
+  .object({ from: whole.describe("Number of the first step. `n` is that of the last.") })
+  .describe("Present if the entry stands for several steps: the rounds of one agent's model. GET /v1/tasks/:id/steps/:n has each of them.");
+
 export const stepView = z
   .object({
     n: whole,
+    joined: optional(joinedView),
     agent: z.string(),
     worker: z.string(),
     attempt: whole.describe("From 1. A step that lost its worker starts again in the same attempt."),
-    outcome: z.string(),
+    outcome: z.string().describe("`finish`, `handoff`, or `continue` for a round after which the same agent goes on."),
     output: z.string(),
     body: optional(z.object({ ref: z.string().describe("SHA-256 of the complete output."), bytes: whole })).describe(
       "Present if the output is stored outside the log. `output` then holds only its beginning if this answer would grow too large.",
@@ -140,6 +145,11 @@ export const taskSummarySchema = z.object({
   openedAt: time,
   endedAt: optional(time),
   error: optional(taskError),
+  refusal: optional(z.enum(REFUSALS)).describe(
+    "A guardrail refused the message (`input`) or the answer (`output`). The task is completed, and its output is the guardrail's text.",
+  ),
+  steeredBy: optional(z.string()).describe("The task is cancelled, because this newer one goes on with its work. Nothing was undone."),
+  rounds: optional(whole).describe("Number of rounds in which its models called tools, handed off, or had to answer again."),
   usage: optional(usage).describe("Tokens and cost of the model calls in its committed steps."),
   ...goesOnView.shape,
   ...labels,
@@ -152,7 +162,7 @@ export const taskView = z
     conversation: z.string(),
     output: optional(z.string()),
     facts: facts.describe("Facts that its request and its own steps set, with their latest values."),
-    steps: z.array(stepView).describe("One entry per committed step."),
+    steps: z.array(stepView).describe("One entry per committed step. The rounds of one agent are joined with the step that ends them."),
     agreement: optional(z.number()).describe(
       "How far the contexts of the task's agents agree. After a vote: the answer's share of the votes.",
     ),

@@ -11,9 +11,17 @@ export const transcriptEvent = z.object({
   type: z.enum(ALL_EVENT_TYPES),
   at: whole.describe("Milliseconds since the epoch, by the leader's clock."),
   task: z.string(),
-  step: whole.describe("For `step`: the step's number. Otherwise 0."),
-  by: z.string().describe("`step`: the agent. `observed`: who said it. `opened`: `user`. `ended`: empty."),
-  text: z.string().describe("`opened`: the input. `step`: the output. `observed`: the text. `ended`: the status."),
+  step: whole.describe("For `step` and `round`: the step's number. For a note: the step that it is about. Otherwise 0."),
+  by: z
+    .string()
+    .describe(
+      "`step`, `round`: the agent. `observed`: who said it, or `[triad]` for a note of the cluster. `opened`: `user`. `ended`: empty.",
+    ),
+  text: z
+    .string()
+    .describe(
+      "`opened`: the input. `step`: the output. `observed`: the text. `ended`: the status, or `refused`. `round`: JSON with `text`, `calls` and `results`, or with `summary`.",
+    ),
   body: optional(z.object({ ref: z.string(), bytes: whole, chunks: z.array(z.string()) })).describe(
     "Present if the output is stored outside the log. The id then covers this reference and the beginning of the text.",
   ),
@@ -26,8 +34,9 @@ export const conversationView = z
     root: z.string().describe("Id of the last event. It fixes the whole history."),
     events: z.array(transcriptEvent),
     eventsLeftOut: optional(
-      whole.describe("Number of earlier events that are left out because the transcript is too long for one answer."),
+      whole.describe("Number of earlier events that are left out because of `last`, or because the transcript is too long for one answer."),
     ),
+    eventsTotal: optional(whole).describe("With `last` or `before`: the number of all its events."),
     facts,
     provenance: z
       .record(z.string(), z.object({ version: whole, task: z.string(), step: whole, agent: z.string() }))
