@@ -35,7 +35,9 @@ function readJson(file: string): unknown {
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions"].map((name) => `test/integration/${name}.test.ts`);
+const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions", "dashboard-rounds"].map(
+  (name) => `test/integration/${name}.test.ts`,
+);
 
 /** Tests that need a program which neither npm nor the set-up installs. Without `files`, only some tests of a file need it, and they skip themselves. */
 const NEEDING = [

@@ -31,6 +31,7 @@ function withFilters(command: Command): Command {
 export function addTaskCommands(program: Command, client: ClientFlags, done: Done): void {
   const tasks = program.command("tasks").description("list and show tasks, answer their questions, cancel and retry them");
   withFilters(client(tasks.command("list").description("list open tasks, then the latest ended ones, with their open questions")))
+    .option("--refused", "only tasks in which a guardrail refused the message or the answer")
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runTasksList(options)));
   client(tasks.command("show").description("show a task: what its steps did, and what it waits for").argument("<id>", "task id")).action(
@@ -48,6 +49,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runConversationsList(options)));
   client(conversations.command("show").description("show a conversation's transcript and facts").argument("<id>", "conversation id"))
+    .option("--last <n>", "show only this many events, the latest ones")
     .option("--verify", "check the hash chain; exit with code 1 if it is broken")
     .action(async (id: string, options) =>
       done(await (await import("./commands/conversations-show.ts")).runConversationsShow(id, options)),

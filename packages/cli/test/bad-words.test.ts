@@ -72,6 +72,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--interval": TIMES,
   "--key": "any",
   "--key-ttl": TIMES,
+  "--last": [...NUMBERS, "0"],
   "--limit": [...NUMBERS, "0", "10001"],
   "--log-level": ENUMS,
   "--member": NUMBERS,

@@ -252,13 +252,14 @@ function arrowsOf(task: TaskTimelineView, bars: readonly Bar[], openedX: number,
     const from = { fromX: openedX, fromLane: 0 };
     arrows.push({ key: `${bar.key}/asked`, kind: "asked", task: task.task, step: 0, ...from, toX: bar.x, toLane: bar.lane, facts: [] });
   }
-  for (const step of task.steps) {
+  for (const [i, step] of task.steps.entries()) {
     const source = (byStep.get(step.n) ?? []).find((bar) => bar.state === "committed");
     if (source === undefined) continue;
     const from = { fromX: source.x + source.width, fromLane: source.lane };
     const what = { task: task.task, step: step.n, facts: step.facts };
+    if (step.outcome === "continue") continue;
     if (step.outcome !== "finish") {
-      for (const bar of byStep.get(step.n + 1) ?? []) {
+      for (const bar of byStep.get(task.steps[i + 1]?.n ?? step.n + 1) ?? []) {
         arrows.push({ key: `${bar.key}/handoff`, kind: "handoff", ...what, ...from, toX: bar.x, toLane: bar.lane });
       }
     } else if (endedX !== undefined) {

@@ -2,7 +2,14 @@
 
 export type Route =
   | { readonly view: "overview" }
-  | { readonly view: "tasks"; readonly status: readonly string[]; readonly agent: string; readonly q: string; readonly since: string }
+  | {
+      readonly view: "tasks";
+      readonly status: readonly string[];
+      readonly agent: string;
+      readonly q: string;
+      readonly since: string;
+      readonly refused?: true;
+    }
   | { readonly view: "conversation"; readonly id: string; readonly task: string; readonly step: number }
   | { readonly view: "agents" }
   | { readonly view: "agent"; readonly name: string }
@@ -41,7 +48,14 @@ export function parseRoute(hash: string): Route {
     case "":
       return { view: "overview" };
     case "tasks":
-      return { view: "tasks", status: word("status").split(",").filter(Boolean), agent: word("agent"), q: word("q"), since: word("since") };
+      return {
+        view: "tasks",
+        status: word("status").split(",").filter(Boolean),
+        agent: word("agent"),
+        q: word("q"),
+        since: word("since"),
+        ...(word("refused") === "true" ? { refused: true } : {}),
+      };
     case "conversations":
       if (second === "") break;
       return { view: "conversation", id: decoded(second), task: word("task"), step };
@@ -78,12 +92,13 @@ interface TaskFilter {
   readonly agent?: string;
   readonly q?: string;
   readonly since?: string;
+  readonly refused?: boolean | undefined;
 }
 
 export const hrefs = {
   overview: "#/",
-  tasks: ({ status = [], agent = "", q = "", since = "" }: TaskFilter = {}): string =>
-    withQuery("#/tasks", { status: status.join(","), agent, q, since }),
+  tasks: ({ status = [], agent = "", q = "", since = "", refused }: TaskFilter = {}): string =>
+    withQuery("#/tasks", { status: status.join(","), agent, q, since, refused: refused === true ? "true" : "" }),
   conversation: (id: string, task = "", step = 0): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,

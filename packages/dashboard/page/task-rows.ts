@@ -12,6 +12,8 @@ export interface Filter {
   readonly q: string;
   /** The time span, as in the address; empty for no limit. */
   readonly since?: string;
+  /** Only tasks in which a guardrail refused something. */
+  readonly refused?: boolean | undefined;
 }
 
 export interface Rows {
@@ -29,7 +31,8 @@ export const NO_ROWS: Rows = { shown: [], waiting: [], isBehind: false, isWhole:
 const WAITING_MAX = 500;
 
 /** Filters like the server, as far as a row's data allow. */
-export function fits(row: TaskRow, { status, agent, q }: Filter): boolean {
+export function fits(row: TaskRow, { status, agent, q, refused }: Filter): boolean {
+  if (refused === true && row.refusal === undefined) return false;
   if (status.length > 0 && !status.includes(row.status) && !(row.queued && status.includes("running"))) return false;
   if (agent !== "" && row.firstAgent !== agent && row.lastAgent !== agent) return false;
   // Rows don't contain the answer and the facts. Matches in those appear when the list is read again.

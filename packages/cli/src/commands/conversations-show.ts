@@ -1,17 +1,31 @@
 /** `triad conversations show`: prints the transcript and the facts. With --verify it also checks the hash chain, and exits with 1 if the chain is broken. */
+import { CLUSTER_VOICE, roundLine, roundWords, type TranscriptEvent, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { data, json, note, styled, table } from "../output.ts";
+import { parseWhole } from "../values.ts";
 
 /** Enough characters of a hash for people to compare. */
 const HASH_SHOWN = 12;
+const LAST_MAX = 1_000_000;
+
+function eventCells({ type, by, text }: TranscriptEvent): readonly string[] {
+  if (type !== "round") return [type === "observed" && by === CLUSTER_VOICE ? "note" : type, by, text];
+  const round = roundWords(text);
+  return [round.isSummary ? "summary" : type, by, roundLine(round)];
+}
 
 export async function runConversationsShow(
   id: string,
-  flags: ClusterFlags & { readonly verify?: boolean; readonly json?: boolean },
+  flags: ClusterFlags & { readonly verify?: boolean; readonly last?: string; readonly json?: boolean },
 ): Promise<number> {
+  const last = flags.last === undefined ? undefined : parseWhole(flags.last, 1, LAST_MAX);
+  if (last?.ok === false) throw new TriadError("TRIAD_USAGE", `conversations show: --last ${last.problem}`);
   const client = await connectCluster(flags);
-  const conversation = await client.conversation(id, { verify: flags.verify === true });
+  const conversation = await client.conversation(id, {
+    verify: flags.verify === true,
+    ...(last === undefined ? {} : { last: last.value }),
+  });
   const code: ExitCode = flags.verify === true && conversation.verified !== true ? EXIT.failed : EXIT.done;
   if (code !== EXIT.done)
     note(`the hash chain of ${conversation.conversation} is broken: its transcript was changed after it was committed`);
@@ -25,7 +39,7 @@ export async function runConversationsShow(
   const { eventsLeftOut = 0 } = conversation;
   if (eventsLeftOut > 0) data(`\n${eventsLeftOut} earlier ${eventsLeftOut === 1 ? "event" : "events"} not shown`);
   if (conversation.events.length > 0) {
-    const rows = conversation.events.map((e) => [e.seq, e.type, e.by, e.text, e.id.slice(0, HASH_SHOWN)]);
+    const rows = conversation.events.map((e) => [e.seq, ...eventCells(e), e.id.slice(0, HASH_SHOWN)]);
     data(`\n${table(["SEQ", "EVENT", "BY", "TEXT", "HASH"], rows, { texts: ["TEXT"], optional: ["HASH"] })}`);
   }
   const facts = Object.entries(conversation.facts).map(([name, value]) => [name, JSON.stringify(value)]);

@@ -1,6 +1,15 @@
 /** `triad submit`: submits one task and prints its answer to stdout. If the task does not complete, it prints the error to stderr and exits with 1. */
 import { type SubmitRequest, type Task, type TaskEvent, TaskFailedError, type TaskView } from "@triad/client";
-import { type Labels, labelsOf, parseStart, START_FORMS, TriadError, verdictWords, type WhenBusy } from "@triad/protocol/words";
+import {
+  type Labels,
+  labelsOf,
+  parseStart,
+  refusalWords,
+  START_FORMS,
+  TriadError,
+  verdictWords,
+  type WhenBusy,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT, errorLine } from "../exit-code.ts";
 import { answerText, data, json, jsonLine, note } from "../output.ts";
@@ -42,6 +51,7 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   else if (view.status === "completed") answer(view, streamed);
   // Without this note, the answer would look like a majority's.
   if (view.verdict?.majority === false) note(verdictWords(view.verdict)[0] ?? "");
+  if (view.refusal !== undefined) note(refusalWords(view.refusal));
   if (view.status === "completed") return EXIT.done;
   if (streamed?.midLine) data("");
   note(errorLine(new TaskFailedError(view)));

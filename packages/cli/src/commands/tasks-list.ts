@@ -19,6 +19,7 @@ const QUESTION_COLUMNS = 160;
 export interface ListFlags extends ClusterFlags, Labels {
   readonly status?: readonly string[];
   readonly agent?: string;
+  readonly refused?: boolean;
   readonly find?: string;
   readonly since?: string;
   readonly limit?: string;
@@ -54,7 +55,9 @@ function cellsOf(row: TaskRow): readonly (string | number)[] {
 }
 
 /** For a delayed or sleeping task, adds the time at which it continues. */
-function statusOf({ status, startAt, sleepsUntil }: TaskRow): string {
+function statusOf({ status, startAt, sleepsUntil, refusal, steeredBy }: TaskRow): string {
+  if (refusal !== undefined) return `${status}, refused`;
+  if (steeredBy !== undefined) return `${status}, steered`;
   if (sleepsUntil !== undefined) return `sleeps until ${minuteOf(sleepsUntil)}`;
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
 }
@@ -90,7 +93,7 @@ function limitOf(command: string, word: string | undefined): number {
   return limit.value;
 }
 
-export function filterOf({ status, agent, find, since, ...others }: ListFlags): TaskFilter {
+export function filterOf({ status, agent, refused, find, since, ...others }: ListFlags): TaskFilter {
   const span = since === undefined ? undefined : parseAgeMs(since);
   if (span?.ok === false) throw new TriadError("TRIAD_USAGE", `--since ${span.problem}`);
   const wanted = (status ?? []).flatMap((word) => word.split(","));
@@ -99,6 +102,7 @@ export function filterOf({ status, agent, find, since, ...others }: ListFlags): 
   return {
     ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),
+    ...(refused === true ? { refusal: "any" } : {}),
     ...labelsOf(others),
     ...(find === undefined ? {} : { q: find }),
     ...(span === undefined ? {} : { from: new Date(Date.now() - span.value).toISOString() }),

@@ -1,6 +1,6 @@
 /** `triad tasks show`: prints a task's input, what each step did, what it waits for, and how it ended. */
 import type { TaskView, TriadClient } from "@triad/client";
-import { begunAt, duration, plural, TriadError, usd } from "@triad/protocol/words";
+import { begunAt, duration, plural, refusalWords, stepNumbers, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -22,8 +22,10 @@ export async function runTasksShow(id: string, flags: ClusterFlags & { readonly 
 
 /** What each of the latest steps did, including the one that is not committed yet. */
 async function workOf(client: TriadClient, { task, steps, status }: TaskView): Promise<readonly ShownStep[]> {
-  const numbers = steps.slice(-STEPS_TOLD).map(({ n }) => n);
-  if (status !== "completed") numbers.push((steps.at(-1)?.n ?? 0) + 1);
+  const last = steps.at(-1)?.n ?? 0;
+  const count = Math.min(last, STEPS_TOLD);
+  const numbers = Array.from({ length: count }, (_, i) => last - count + i + 1);
+  if (status !== "completed") numbers.push(last + 1);
   const told: ShownStep[] = [];
   for (const n of numbers) {
     try {
@@ -38,10 +40,14 @@ async function workOf(client: TriadClient, { task, steps, status }: TaskView): P
 
 /** The task as the API returns it, with the details of each step. `openStep` is the step that is not committed yet. */
 function withWork(task: TaskView, told: readonly ShownStep[]): object {
-  const byStep = new Map(told.map((step) => [step.n, step]));
   const steps = task.steps.map((step) => {
-    const { effects, failedAttempts } = byStep.get(step.n) ?? {};
-    return effects === undefined ? step : { ...step, effects, failedAttempts };
+    const own = told.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
+    if (own.every(({ effects }) => effects === undefined)) return step;
+    return {
+      ...step,
+      effects: own.flatMap(({ effects = [] }) => effects),
+      failedAttempts: own.flatMap(({ failedAttempts = [] }) => failedAttempts),
+    };
   });
   const openStep = told.find(isOpen);
   return { ...task, steps, ...(openStep === undefined ? {} : { openStep }) };
@@ -69,6 +75,7 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   const standstill = task.endedAt === undefined && asked.length === 0 ? standstillOf(task, await client.cluster()) : undefined;
   if (standstill !== undefined) data(`\n${standstill}`);
   for (const line of task.steps.flatMap(memberLines)) data(line);
+  if (task.refusal !== undefined) data(`\n${refusalWords(task.refusal)}`);
   if (task.output !== undefined) data(`\n${task.output}`);
   if (task.error !== undefined) data(`\n${styled("red", task.error.code)}: ${task.error.message}`);
   // If no agent could take a hand-off, no step began, and there is none to retry.
@@ -86,13 +93,13 @@ function printSteps({ steps }: TaskView, told: readonly ShownStep[]): void {
   if (steps.length === 0) return;
   const byStep = new Map(told.map((step) => [step.n, step]));
   const rows = steps.map((step) => [
-    step.n,
+    step.joined === undefined ? step.n : stepNumbers(step),
     step.agent,
     step.worker,
     step.attempt,
     step.outcome,
     step.routing.score.toFixed(3),
-    duration(Date.parse(step.finishedAt) - begunAt(byStep.get(step.n) ?? step)),
+    duration(Date.parse(step.finishedAt) - begunAt(byStep.get(step.joined?.from ?? step.n) ?? step)),
     step.usage === undefined ? "" : usd(step.usage.costUsd),
     step.output === "" && step.members !== undefined ? `(${plural(step.members.length, "answer")}, see below)` : step.output,
   ]);

@@ -1,5 +1,6 @@
 /** Formats a task for `triad dev`: one line for the task and one per step, at most 80 columns wide. */
 import type { TaskView } from "@triad/client";
+import { refusalWords, stepNumbers } from "@triad/protocol/words";
 import { clip, styled } from "../output.ts";
 import { questionLines } from "./standstill.ts";
 
@@ -7,17 +8,19 @@ const COLUMNS = 80;
 const STATUS_COLUMNS = 10;
 const AGENT_COLUMNS = 16;
 
-export function taskLines({ task, status, input = "", steps = [], error, waitingFor = [] }: TaskView): string {
+export function taskLines({ task, status, input = "", steps = [], error, refusal, waitingFor = [] }: TaskView): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
   // The steps of a running task are incomplete.
   if (status === "running" || status === "queued") return first;
-  const lines = steps.map(({ n, agent, output = "" }) => {
-    const who = `${String(n).padStart(4)}  ${clip(agent, AGENT_COLUMNS).padEnd(AGENT_COLUMNS)}  `;
+  const lines = steps.map((step) => {
+    const { agent, output = "" } = step;
+    const who = `${stepNumbers(step).padStart(4)}  ${clip(agent, AGENT_COLUMNS).padEnd(AGENT_COLUMNS)}  `;
     return `${who}${clip(output, COLUMNS - who.length)}`;
   });
   const why = error === undefined || error === null ? [] : [`      ${styled("red", clip(`${error.code}: ${error.message}`, COLUMNS - 6))}`];
+  const refused = refusal === undefined ? [] : [`      ${refusalWords(refusal)}`];
   // Questions are not cut, because the user answers them from here.
   const asked = waitingFor.flatMap((waiting) => questionLines(task, waiting, waitingFor.length === 1));
-  return [first, ...lines, ...why, ...asked.map((line) => `      ${line}`)].join("\n");
+  return [first, ...lines, ...why, ...refused, ...asked.map((line) => `      ${line}`)].join("\n");
 }

@@ -101,6 +101,7 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
       ? sent.slice(-MESSAGES_SHOWN).flatMap((one) => line(`${one.role || "note"}:`, messageText(one)))
       : line(isQuestion ? "asked:" : "with:", input)),
     ...line(`${isQuestion ? "answered" : "gave"}${by}${size}:`, output),
+    ...(effect.facts === undefined ? [] : line("changed facts:", JSON.stringify(effect.facts))),
     ...(error === undefined ? [] : line("error:", `${error.code}: ${error.message}`)),
   ];
 }

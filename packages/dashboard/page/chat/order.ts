@@ -1,5 +1,14 @@
 /** What the reader chooses for a message besides its text, as it is typed and as it is sent. Pure. */
-import { type FactsDelta, type Json, limits, type Observation, type Requirements, type TranscriptEvent } from "@triad/protocol/words";
+import {
+  type FactsDelta,
+  type Json,
+  limits,
+  type Observation,
+  type Requirements,
+  roundLine,
+  roundWords,
+  type TranscriptEvent,
+} from "@triad/protocol/words";
 import { typedValue } from "../form-fields.ts";
 
 export interface Order {
@@ -57,6 +66,9 @@ export function orderBefore(events: readonly TranscriptEvent[], task: string, st
     facts: [...facts].flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`])).join("\n"),
     observations: said
       .slice(-limits.OBSERVATIONS_MAX)
-      .map(({ by, text }) => ({ by, text: text.slice(0, OBSERVATION_LENGTH).replace(/[\uD800-\uDBFF]$/, "") })),
+      .map(({ type, by, text }) => ({
+        by,
+        text: (type === "round" ? roundLine(roundWords(text)) : text).slice(0, OBSERVATION_LENGTH).replace(/[\uD800-\uDBFF]$/, ""),
+      })),
   };
 }

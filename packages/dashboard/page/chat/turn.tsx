@@ -72,7 +72,7 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
   const { task, conversation, status, error, usage, openedAt, endedAt, queuedBehind, awaits = [], steps } = view;
   return (
     <>
-      {error === undefined ? null : (
+      {error === undefined || view.steeredBy !== undefined ? null : (
         <p class="tone-bad">
           <code>{error.code}</code> <bdi>{error.message}</bdi>
         </p>
@@ -85,7 +85,7 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
         </p>
       ))}
       <div class="field-line turn-end">
-        <TaskStatus status={status} sleeps={view.sleepsUntil !== undefined} />
+        <TaskStatus status={status} refusal={view.refusal} steeredBy={view.steeredBy} sleeps={view.sleepsUntil !== undefined} />
         <GoesOn of={view} />
         {endedAt === undefined ? null : <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>}
         {usage === undefined || usage.tokensIn + usage.tokensOut === 0 ? null : (
@@ -96,7 +96,7 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
         {status === "completed" ? (
           <Rating path={path} />
         ) : (
-          <a href={hrefs.conversation(conversation, task, steps.length + 1)}>See what it did</a>
+          <a href={hrefs.conversation(conversation, task, (steps.at(-1)?.n ?? 0) + 1)}>See what it did</a>
         )}
         {status === "failed" ? <Change name="Retry" method="POST" path={`${path}/retry`} /> : null}
         {isEnd(status) ? null : <Change name="Cancel" method="DELETE" path={path} />}
@@ -118,6 +118,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
   const version = endedAt ?? `${live.version} ${changes}`;
   const { value: view, error = live.error } = useAnswer<TaskView>(path, version);
   const steps = view?.steps ?? [];
+  const last = steps.at(-1)?.n ?? 0;
   const isOver = isEnd(view?.status ?? status);
   const item = useRef<HTMLLIElement>(null);
   // Questions and buttons go when the task ends. Whoever has used one keeps their place.
@@ -125,12 +126,12 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
   useLayoutEffect(() => {
     if (hadFocus === true && document.activeElement === document.body) item.current?.focus({ preventScroll: true });
   });
-  const answersIn = (n: number) => {
-    const answers = asked.filter((one) => one.step === n && one.endedAt !== undefined);
+  const answersIn = (n: number, from = n) => {
+    const answers = asked.filter((one) => one.step >= from && one.step <= n && one.endedAt !== undefined);
     return answers.length === 0 ? null : (
       <ul key={`asked ${n}`} class="asked" aria-label="Questions to people">
         {answers.map((one) => (
-          <Asked key={`${one.member}/${one.n}`} conversation={conversation} task={task} asked={one} />
+          <Asked key={`${one.step}/${one.member}/${one.n}`} conversation={conversation} task={task} asked={one} />
         ))}
       </ul>
     );
@@ -142,9 +143,12 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
       </div>
       {steps.length > STEPS_SHOWN ? <a href={hrefs.conversation(conversation, task)}>Earlier steps</a> : null}
       <div class="turn" aria-live="polite">
-        {view && steps.slice(-STEPS_SHOWN).flatMap((step) => [answersIn(step.n), <Said key={step.n} step={step} view={view} />])}
+        {view &&
+          steps
+            .slice(-STEPS_SHOWN)
+            .flatMap((step) => [answersIn(step.n, step.joined?.from), <Said key={step.n} step={step} view={view} />])}
       </div>
-      {isOver || live.step <= steps.length || live.text === "" ? null : (
+      {isOver || live.step <= last || live.text === "" ? null : (
         <div class="said">
           <p class="quiet">
             <strong>{live.agent}</strong> · step {live.step}
@@ -154,7 +158,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
           </p>
         </div>
       )}
-      {isOver ? answersIn(steps.length + 1) : <OpenQuestions task={task} version={version} />}
+      {isOver ? answersIn(last + 1) : <OpenQuestions task={task} version={version} />}
       {view === undefined ? null : <Standing view={view} path={path} />}
       {error === undefined ? null : <Failed error={error} />}
     </li>

@@ -2,7 +2,9 @@
  * Draws a conversation: a lane per agent, time to the right, steps as bars, and hand-offs as arrows with their facts. The picture is one tab stop, and the
  * arrow keys move between steps. The view also shows the steps as a table.
  */
+
 import type { TimelineView } from "@triad/protocol/words";
+import { stepNumbers } from "@triad/protocol/words";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { clockTime, duration, plural } from "../format.ts";
 import { type Arrow, type Bar, type Layout, layOut, type Mark, spacedTicks } from "../lanes-layout.ts";
@@ -20,6 +22,7 @@ const TICK_APART = 84;
 /** A narrower bar has no room for its duration. */
 const TIMED_WIDTH = 44;
 const ZOOMS = [0.05, 0.1, 0.25, 0.5, 0.75, 1, 1.5, 2] as const;
+const DIGIT_WIDTH = 7;
 /** With more facts, an arrow's label shows only their number. */
 const FACTS_NAMED = 6;
 
@@ -37,7 +40,8 @@ function stepWords(bar: Bar): string {
   const ms = tookMs(bar);
   const took = ms === undefined ? "" : `, took ${duration(ms)}`;
   const state = bar.state === "committed" ? (bar.committed?.outcome ?? "") : STATES[bar.state];
-  return `Step ${bar.step}, ${bar.agent}, ${state}${took}${attempts}`;
+  const steps = bar.committed?.joined === undefined ? `Step ${bar.step}` : `Steps ${stepNumbers(bar.committed)}`;
+  return `${steps}, ${bar.agent}, ${state}${took}${attempts}`;
 }
 
 /** The duration below a bar. It is outside the link, because the link's label already includes it. */
@@ -73,6 +77,7 @@ function BarShape({ bar, zoom, href, isChosen, isStop, onMove }: BarProps) {
   const width = Math.max(3, bar.width * zoom);
   /** The width of the last start, which carries the step's number. */
   const body = (bar.starts.at(-1)?.width ?? bar.width) * zoom;
+  const numbers = stepNumbers(bar.committed ?? { n: bar.step });
   const classes = `bar is-${bar.state} ${isChosen ? "is-chosen" : ""}`;
   return (
     <a
@@ -100,7 +105,7 @@ function BarShape({ bar, zoom, href, isChosen, isStop, onMove }: BarProps) {
       ))}
       {body > 20 ? (
         <text class="bar-n" x={x + width - body / 2} y={y + BAR / 2 + 4} text-anchor="middle">
-          {bar.step}
+          {body > numbers.length * DIGIT_WIDTH ? numbers : bar.step}
         </text>
       ) : null}
       {isChosen ? <rect class="bar-ring" x={x - 3} y={y - 3} width={width + 6} height={BAR + 6} rx={7} /> : null}
@@ -156,10 +161,11 @@ function MarkShape({ mark, zoom }: { readonly mark: Mark; readonly zoom: number 
       </g>
     );
   }
-  const tone = toneOf(mark.task.status);
+  const status = mark.task.refusal === undefined ? mark.task.status : "refused";
+  const tone = toneOf(status);
   return (
     <g class={`mark tone-${tone}`}>
-      <title>{`Ended: ${mark.task.status}`}</title>
+      <title>{`Ended: ${status}`}</title>
       {tone === "ok" ? <circle cx={x} cy={y} r={8} /> : <rect x={x - 7} y={y - 7} width={14} height={14} />}
       <path d={tone === "ok" ? `M${x - 3.5} ${y}l2.5 3 4.5-5.5` : `M${x - 3.5} ${y - 3.5}l7 7m0-7l-7 7`} class="mark-sign" />
     </g>
@@ -261,7 +267,9 @@ export function Lanes({ timeline, task, step }: LanesProps) {
   const layout = useMemo(() => layOut(timeline), [timeline]);
   const box = useRef<HTMLDivElement>(null);
   const [zoom, setZoom] = useState<number>(1);
-  const chosen = layout.bars.find((bar) => bar.task === task && bar.step === step && bar.state !== "other");
+  const chosen = layout.bars.find(
+    (bar) => bar.task === task && bar.step >= step && (bar.committed?.joined?.from ?? bar.step) <= step && bar.state !== "other",
+  );
   const scrolledTo = useRef("");
   useEffect(() => {
     const element = box.current;
@@ -277,7 +285,7 @@ export function Lanes({ timeline, task, step }: LanesProps) {
   return (
     <figure class="lanes card">
       <div class="lanes-tools">
-        <Legend steps={layout.bars.length} />
+        <Legend steps={layout.bars.reduce((sum, { step, committed }) => sum + step - (committed?.joined?.from ?? step) + 1, 0)} />
         <fieldset class="zoom" aria-label="Size of the picture">
           <button
             type="button"

@@ -35,6 +35,7 @@ const TASK_TONES: Readonly<Record<string, Tone>> = {
   completed: "ok",
   failed: "bad",
   cancelled: "off",
+  refused: "warn",
   expired: "bad",
 };
 
@@ -44,12 +45,16 @@ export function toneOf(status: string): Tone {
 
 interface TaskStatusProps {
   readonly status: string;
+  readonly refusal?: string | undefined;
+  readonly steeredBy?: string | undefined;
   readonly queued?: boolean;
   /** The task waits for a time, not for a person. */
   readonly sleeps?: boolean;
 }
 
-export function TaskStatus({ status, queued = false, sleeps = false }: TaskStatusProps) {
+export function TaskStatus({ status, refusal, steeredBy, queued = false, sleeps = false }: TaskStatusProps) {
+  if (refusal !== undefined) return <Badge tone="warn">refused</Badge>;
+  if (steeredBy !== undefined) return <Badge tone="off">steered</Badge>;
   if (sleeps) return <Badge tone="off">sleeps</Badge>;
   const word = queued && status === "running" ? "queued" : status;
   return <Badge tone={toneOf(word)}>{word}</Badge>;

@@ -11,6 +11,7 @@ import {
 import { bytes, duration, shortId, usd, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
 import type { StepAction, StepTimes } from "../step-times.ts";
+import { FactChips } from "./fact-chips.tsx";
 import { LongText } from "./long-text.tsx";
 import { ModelCall } from "./model-call.tsx";
 import { Badge } from "./status.tsx";
@@ -77,6 +78,7 @@ function EffectText({ effect, times }: { readonly effect: EffectView; readonly t
           <LongText text={output} label={labels.output} isSmall />
         </>
       )}
+      {effect.facts === undefined ? null : <FactChips of={effect.facts} label="Facts changed by this call" />}
       {error === undefined ? null : (
         <p class="tone-bad" dir="auto">
           <code>{error.code}</code> {error.message}

@@ -139,7 +139,7 @@ function Committed({ step }: { readonly step: StepDetailView }) {
   const isCut = step.body !== undefined && step.output.length < step.body.bytes;
   return (
     <>
-      <section>
+      <section hidden={step.outcome === "continue"}>
         <h3>Output</h3>
         {step.output === "" ? (
           <p class="quiet">{step.members === undefined ? "No output." : "The answers of the ensemble are below."}</p>
@@ -177,6 +177,7 @@ function Committed({ step }: { readonly step: StepDetailView }) {
 
 function StateBadge({ step }: { readonly step: ShownStep }) {
   if (step.outcome === "finish") return <Badge tone="ok">finished</Badge>;
+  if (step.outcome === "continue") return <Badge tone="run">went on</Badge>;
   if (step.outcome === "failed") return <Badge tone="bad">failed</Badge>;
   if (step.outcome !== "open") return <Badge tone="run">handed off</Badge>;
   if (isWaiting(step)) return <Badge tone="warn">waits for a person</Badge>;
@@ -185,15 +186,26 @@ function StateBadge({ step }: { readonly step: ShownStep }) {
 
 const isWaiting = (step: ShownStep): boolean => !isCommitted(step) && (step.waitingFor ?? []).length > 0;
 
+/** Rounds share a bar in the lanes, so their panel leads from one to the next. */
+function Neighbours({ step: { conversation, task, n, outcome } }: { readonly step: ShownStep }) {
+  return (
+    <span>
+      {n > 1 ? <a href={hrefs.conversation(conversation, task, n - 1)}>Previous</a> : null}{" "}
+      {outcome === "continue" || outcome === "handoff" ? <a href={hrefs.conversation(conversation, task, n + 1)}>Next</a> : null}
+    </span>
+  );
+}
+
 export interface StepPanelProps {
   readonly task: string;
   readonly step: number;
   /** Any value that changes with the task; the step is then read again. */
   readonly version: unknown;
   readonly onClose: string;
+  readonly hasRounds?: boolean;
 }
 
-export function StepPanel({ task, step, version, onClose }: StepPanelProps) {
+export function StepPanel({ task, step, version, onClose, hasRounds = false }: StepPanelProps) {
   const detail = useAnswer<ShownStep>(`/v1/tasks/${encodeURIComponent(task)}/steps/${step}`, version);
   useEffect(() => {
     const close = (event: KeyboardEvent): void => {
@@ -214,6 +226,7 @@ export function StepPanel({ task, step, version, onClose }: StepPanelProps) {
         <h2 id="step-title">
           Step {step} {value === undefined ? null : <StateBadge step={value} />}
         </h2>
+        {value === undefined || !hasRounds ? null : <Neighbours step={value} />}
         <a href={onClose} aria-label="Close the step">
           Close
         </a>

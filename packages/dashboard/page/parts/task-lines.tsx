@@ -1,5 +1,13 @@
 /** Lists the tasks of a conversation with their state, cost and questions, and with buttons to change them. */
-import { type AskedView, answererOf, END_STATUSES, questionWords, type TaskTimelineView, textOf } from "@triad/protocol/words";
+import {
+  type AskedView,
+  answererOf,
+  END_STATUSES,
+  questionWords,
+  refusalWords,
+  type TaskTimelineView,
+  textOf,
+} from "@triad/protocol/words";
 import { duration, plural, shortId, usd, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
@@ -55,21 +63,25 @@ export function Asked({ conversation, task, asked }: { readonly conversation: st
   );
 }
 
-function figuresOf({ openedAt, endedAt, steps, stepsLeftOut, usage }: TaskTimelineView): string {
+/** A bar may stand for several steps, so the last one's number tells. */
+export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number => steps.at(-1)?.n ?? stepsLeftOut;
+
+function figuresOf(task: TaskTimelineView): string {
+  const { openedAt, endedAt, usage } = task;
   return [
     ...(endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`]),
-    plural(steps.length + stepsLeftOut, "step"),
+    plural(stepCount(task), "step"),
     ...(usage === undefined ? [] : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, usd(usage.costUsd)]),
   ].join(" · ");
 }
 
 function TaskLine({ conversation, task }: { readonly conversation: string; readonly task: TaskTimelineView }) {
-  const { asked = [], status, error, calledBy } = task;
+  const { asked = [], status, error, calledBy, refusal, steeredBy } = task;
   const path = `/v1/tasks/${encodeURIComponent(task.task)}`;
-  const failedStep = task.steps.length + task.stepsLeftOut + 1;
+  const failedStep = stepCount(task) + 1;
   return (
     <li class="task-line">
-      <TaskStatus status={status} queued={task.queued} sleeps={task.sleepsUntil !== undefined} />
+      <TaskStatus status={status} refusal={refusal} steeredBy={steeredBy} queued={task.queued} sleeps={task.sleepsUntil !== undefined} />
       <div class="task-line-text">
         <p dir="auto">{task.input === "" ? "(empty)" : task.input}</p>
         <p class="quiet">
@@ -89,7 +101,9 @@ function TaskLine({ conversation, task }: { readonly conversation: string; reado
             ))}
           </ul>
         )}
-        {error === undefined ? null : (
+        {refusal === undefined ? null : <p class="tone-warn">{refusalWords(refusal)}</p>}
+        {steeredBy === undefined ? null : <p class="quiet">A newer message took over. Nothing was undone.</p>}
+        {error === undefined || steeredBy !== undefined ? null : (
           <p class="tone-bad" dir="auto">
             <code>{error.code}</code> {error.message}
           </p>

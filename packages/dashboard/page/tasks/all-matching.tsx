@@ -126,6 +126,7 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
   const { rows, isWhole, error } = useFound({ ...filter, status });
   const words = [
     status.join(", ") || "any status",
+    ...(filter.refused === true ? ["only refused"] : []),
     agent || "every agent",
     SPANS[since]?.name ?? "any time",
     ...(q === "" ? [] : [`“${q}”`]),

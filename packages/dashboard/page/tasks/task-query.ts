@@ -9,10 +9,11 @@ export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name
   "7d": { ms: 168 * HOUR, name: "last 7 days" },
 };
 
-export function pathOf({ status, agent, q, since = "" }: Filter, after: string | undefined, limit: number): string {
+export function pathOf({ status, agent, q, since = "", refused }: Filter, after: string | undefined, limit: number): string {
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
   if (agent !== "") query.set("agent", agent);
+  if (refused === true) query.set("refusal", "any");
   if (q !== "") query.set("q", q);
   const spanMs = SPANS[since]?.ms;
   if (spanMs !== undefined) query.set("from", new Date(Date.now() - spanMs).toISOString());

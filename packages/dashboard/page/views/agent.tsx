@@ -141,8 +141,12 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
         )}
       </section>
       <section aria-labelledby="prompt">
-        <h2 id="prompt">Prompt, version {prompt.version}</h2>
-        <LongText text={prompt.template} label="Prompt template" />
+        <h2 id="prompt">{agent.instructed === undefined ? `Prompt, version ${prompt.version}` : "Instructions"}</h2>
+        {agent.instructed !== undefined && prompt.template === "" ? (
+          <p class="quiet">A function writes them anew for each call of the model.</p>
+        ) : (
+          <LongText text={prompt.template} label={agent.instructed === undefined ? "Prompt template" : "Instructions"} />
+        )}
       </section>
       {/* Last, because it is long. */}
       <Answered answer={history} what="its history">

@@ -82,6 +82,10 @@ function Filters({ filter }: { readonly filter: Filter }) {
             </label>
           ))}
         </fieldset>
+        <label class={`chip ${filter.refused === true ? "is-on" : ""}`}>
+          <input type="checkbox" checked={filter.refused === true} onChange={() => go({ refused: filter.refused !== true })} />
+          <Shape tone={toneOf("refused")} /> only refused
+        </label>
         {seesAll ? (
           <label class="field">
             <span class="only-read">Agent</span>
@@ -130,7 +134,13 @@ function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) 
   return (
     <tr aria-rowindex={index + 2} data-task={row.task} onClick={(event) => openRow(event, href)}>
       <td class="col-status">
-        <TaskStatus status={row.status} queued={row.queued} sleeps={row.sleepsUntil !== undefined} />
+        <TaskStatus
+          status={row.status}
+          refusal={row.refusal}
+          steeredBy={row.steeredBy}
+          queued={row.queued}
+          sleeps={row.sleepsUntil !== undefined}
+        />
       </td>
       <td class="col-input">
         <a href={href} title={row.input} dir="auto">
@@ -256,7 +266,8 @@ function NamedTask({ id }: { readonly id: string }) {
   const { value } = useAnswer<TaskView>(/^t-\S{12,}$/.test(id) ? `/v1/tasks/${encodeURIComponent(id)}` : undefined);
   return value === undefined ? null : (
     <p>
-      <a href={hrefs.conversation(value.conversation, value.task)}>Open task {value.task}</a> <TaskStatus status={value.status} />
+      <a href={hrefs.conversation(value.conversation, value.task)}>Open task {value.task}</a>{" "}
+      <TaskStatus status={value.status} refusal={value.refusal} steeredBy={value.steeredBy} />
     </p>
   );
 }
@@ -270,7 +281,8 @@ export function TasksView(filter: Filter) {
   useEffect(() => {
     if (isFirst && paging.state === "more") readOn();
   });
-  const isFiltered = filter.status.length > 0 || filter.agent !== "" || filter.q !== "" || (filter.since ?? "") !== "";
+  const isFiltered =
+    filter.status.length > 0 || filter.refused === true || filter.agent !== "" || filter.q !== "" || (filter.since ?? "") !== "";
   return (
     <div class="stack is-tight">
       <div class="filters">

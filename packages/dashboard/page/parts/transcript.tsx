@@ -1,0 +1,124 @@
+/** The events of a conversation. A round is shown as what its model said and called. */
+import { CLUSTER_VOICE, type ConversationView, type RoundWords, roundWords, type TranscriptEvent } from "@triad/protocol/words";
+import { useMemo, useState } from "preact/hooks";
+import { plural } from "../format.ts";
+import { hrefs } from "../route.ts";
+import { Ago } from "./ago.tsx";
+import { FactChips } from "./fact-chips.tsx";
+import { JsonValue } from "./json-value.tsx";
+import { LongText } from "./long-text.tsx";
+import { NamedValues } from "./named-values.tsx";
+import { TaskStatus } from "./status.tsx";
+
+/** The latest events, shown at first. */
+export const EVENTS_SHOWN = 60;
+
+function Round({ round: { text, calls, reply }, label }: { readonly round: RoundWords; readonly label: string }) {
+  return (
+    <>
+      {text === "" ? null : <LongText text={text} label={label} />}
+      {calls.map(({ tool, input, result, hasFailed }, i) => (
+        <div key={i} class="round-call">
+          <p>
+            <span class="quiet">called</span> <strong>{tool}</strong>
+          </p>
+          <NamedValues of={input} />
+          {result === "" ? null : (
+            <p>
+              <span class={hasFailed ? "tone-bad" : "quiet"}>{hasFailed ? "failed" : "returned"}</span> <JsonValue value={result} />
+            </p>
+          )}
+        </div>
+      ))}
+      {reply === undefined ? null : <p class="quiet">It was asked again: {reply}</p>}
+    </>
+  );
+}
+
+function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonly round: RoundWords | undefined; readonly href: string }) {
+  const { type, step, by } = event;
+  if (type === "observed") return by === CLUSTER_VOICE ? "note of the cluster" : "said outside";
+  if (type === "opened" || type === "ended") return type === "opened" ? "asked" : type;
+  const what = round === undefined ? "" : round.isSummary ? "summary, " : "round, ";
+  return <a href={href}>{`${what}step ${step}`}</a>;
+}
+
+function Event({ event, id, isChosen }: { readonly event: TranscriptEvent; readonly id: string; readonly isChosen: boolean }) {
+  const { seq, type, task, step, by, text, at, facts } = event;
+  const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
+  const label = `Event ${seq}`;
+  return (
+    <li id={`event-${seq}`} class={`event is-${type} ${isChosen ? "is-chosen" : ""}`}>
+      <p class="event-head">
+        {type === "ended" ? <TaskStatus status={text.split(":", 1)[0] ?? ""} /> : <strong>{type === "opened" ? "asked" : by}</strong>}
+        <span class="quiet">
+          {seq} · <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} /> · <Ago at={at} />
+        </span>
+      </p>
+      {round !== undefined ? (
+        <Round round={round} label={label} />
+      ) : text === "" || type === "ended" ? null : (
+        <LongText text={text} label={label} />
+      )}
+      <FactChips of={facts} label="Facts set" />
+    </li>
+  );
+}
+
+export interface TranscriptProps {
+  readonly conversation: ConversationView;
+  readonly task: string;
+  readonly step: number;
+  /** If it is read in pages: shows the page that ends before this event, or the latest one. */
+  readonly turn: ((before: number | undefined) => void) | undefined;
+}
+
+function Pages({ conversation: { events, eventsLeftOut = 0, eventsTotal = 0 }, turn }: TranscriptProps) {
+  const isLatest = eventsLeftOut + events.length >= eventsTotal;
+  if (turn === undefined)
+    return eventsLeftOut === 0 ? null : (
+      <p class="quiet">{plural(eventsLeftOut, "earlier event")} not shown: the transcript is too long for a page.</p>
+    );
+  if (eventsLeftOut === 0 && isLatest) return null;
+  const go = (name: string, before: number | undefined) => (
+    <button type="button" onClick={() => turn(before)}>
+      {name}
+    </button>
+  );
+  return (
+    <nav class="field-line" aria-label="Pages of the transcript">
+      {eventsLeftOut === 0 ? null : go("First", EVENTS_SHOWN + 1)}
+      {eventsLeftOut === 0 ? null : go("Earlier", eventsLeftOut + 1)}
+      {isLatest ? null : go("Later", eventsLeftOut + events.length + EVENTS_SHOWN + 1)}
+      {isLatest ? null : go("Latest", undefined)}
+      <span class="quiet">{plural(eventsLeftOut, "earlier event")}</span>
+    </nav>
+  );
+}
+
+export function Transcript(props: TranscriptProps) {
+  const { conversation, task, step } = props;
+  const [isWhole, setIsWhole] = useState(false);
+  const { events } = conversation;
+  const first = isWhole ? 0 : Math.max(0, events.length - EVENTS_SHOWN);
+  const isChosen = (event: TranscriptEvent): boolean =>
+    (event.type === "step" || event.type === "round") && event.task === task && event.step === step;
+  return (
+    <section aria-labelledby="transcript">
+      <h2 id="transcript">Transcript</h2>
+      <Pages {...props} />
+      {first === 0 ? null : (
+        <p>
+          <button type="button" onClick={() => setIsWhole(true)}>
+            Show {plural(first, "earlier event")}
+          </button>
+        </p>
+      )}
+      <ol class="transcript">
+        {events.slice(first).map((event) => (
+          <Event key={event.seq} event={event} id={conversation.conversation} isChosen={isChosen(event)} />
+        ))}
+      </ol>
+    </section>
+  );
+}
