@@ -81,7 +81,7 @@ test("POST effects passes on a result, an answer or a repetition, and refuses in
     ["1", { repeat: false }, 400, "TRIAD_BAD_REQUEST"],
     ["0", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
     ["x", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
-    ["257", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
+    ["1000001", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
     ["9", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
     ["1", { done: "y".repeat(131_072) }, 413, "TRIAD_BODY_TOO_LARGE"],
   ] as const) {
