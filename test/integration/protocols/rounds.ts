@@ -162,11 +162,44 @@ export function roundsSuite(house: House): void {
     expect(textsOf(last)).toEqual(["triage heard slow, then, again; calls: 1"]);
   });
 
+  it("stops a page's message, and the task that it was about to steer", async () => {
+    const file = house.input();
+    const first = sendPage(house, "stopped", user(`slow ${file}`));
+    await taskWith(house, file, ({ lastAgent }) => lastAgent !== null);
+    const next = sendPage(house, "stopped", user(`slow ${file}`), user(`then ${file}`));
+    // The chat knows its new task once a page that comes back gets that one.
+    const { task } = await taskWith(house, `then ${file}`, () => true);
+    const chat = `${house.url}/v1/chat/stopped`;
+    await eventually("the chat has the new task", async () => {
+      const reader = (await house.fetchWith(house.keys.full)(`${chat}/stream`)).body?.pipeThrough(new TextDecoderStream());
+      for await (const text of reader ?? []) if (text.includes("messageId")) return text.includes(task);
+      return false;
+    });
+    await house.fetchWith(house.keys.full)(`${chat}/stop`, { method: "POST" });
+    writeFileSync(file, "");
+    expect([(await first)[1]?.type, (await next)[1]?.type]).toEqual(["abort", "abort"]);
+  });
+
   it("steers with the next message of a chat that has an id", async () => {
     const say = chatOf(house, true, { "triad-chat": "steered" });
     expect((await steer(house, say, say)).answers).toMatchObject([
       { finish_reason: "stop", message: { content: "Waiting." } },
       { message: { content: "triage heard slow, then; calls: 1" } },
+    ]);
+  });
+
+  it("steers with a response that follows a running one", async () => {
+    const { responses } = openAi(house);
+    const created = Promise.withResolvers<string>();
+    const first = (input: string) =>
+      responses
+        .stream({ model: "triad", input })
+        .on("response.created", ({ response }) => created.resolve(response.id))
+        .finalResponse();
+    const next = async (input: string) => responses.create({ model: "triad", input, previous_response_id: await created.promise });
+    expect((await steer(house, first, next)).answers).toMatchObject([
+      { status: "completed" },
+      { output_text: "triage heard slow, then; calls: 1" },
     ]);
   });
 

@@ -8,7 +8,7 @@ const COLUMNS = 80;
 const STATUS_COLUMNS = 10;
 const AGENT_COLUMNS = 16;
 
-export function taskLines({ task, status, input = "", steps = [], error, refusal, waitingFor = [] }: TaskView): string {
+export function taskLines({ task, status, input = "", steps = [], error, refusal, steeredBy, waitingFor = [] }: TaskView): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
   // The steps of a running task are incomplete.
@@ -22,5 +22,11 @@ export function taskLines({ task, status, input = "", steps = [], error, refusal
   const refused = refusal === undefined ? [] : [`      ${refusalWords(refusal)}`];
   // Questions are not cut, because the user answers them from here.
   const asked = waitingFor.flatMap((waiting) => questionLines(task, waiting, waitingFor.length === 1));
-  return [first, ...lines, ...why, ...refused, ...asked.map((line) => `      ${line}`)].join("\n");
+  return [
+    first,
+    ...lines,
+    ...(steeredBy === undefined ? why : [`      ${steeredBy} goes on with its work`]),
+    ...refused,
+    ...asked.map((line) => `      ${line}`),
+  ].join("\n");
 }
