@@ -43,6 +43,7 @@ const settings: z.ZodType<ModelSettings> = z.strictObject({
   topP: z.exactOptional(z.number().min(0).max(1)),
   outputTokensMax: z.exactOptional(z.number().int().min(1)),
   reasoning: z.exactOptional(z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"])),
+  stream: z.exactOptional(z.boolean()),
   providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
 });
 const roundsMax = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));

@@ -247,8 +247,14 @@ describe("an endpoint that returns something other than an answer", () => {
     }
   });
 
-  test("makes a streaming request fail if it sends no stream, or a stream without a finish reason", async () => {
-    reply = () => ({ text: said({ content: "hello" }) });
+  test("may answer a streaming request in one piece", async () => {
+    const calls = ["a", "b"].map((id) => ({ id, type: "function", function: { name: "find", arguments: "{}" } }));
+    reply = () => ({ text: said({ content: "hello", tool_calls: calls }) });
+    expect(await ask({}, true)).toMatchObject({ text: "hello", calls: [{ id: "a" }, { id: "b" }] });
+  });
+
+  test("makes a streaming request fail if it sends neither a stream nor an answer, or a stream without a finish reason", async () => {
+    reply = () => ({ text: "{}" });
     await expect(ask({}, true)).rejects.toThrow("the endpoint does not support streaming; call it without `stream`");
     const chunk = { id: "1", object: "chat.completion.chunk", created: 0, model: "m", choices: [{ index: 0, delta: { content: "hel" } }] };
     reply = () => ({ headers: { "content-type": "text/event-stream" }, text: `data: ${JSON.stringify(chunk)}\n\n` });

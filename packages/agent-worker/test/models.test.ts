@@ -151,7 +151,7 @@ describe("an openai-compatible model", () => {
       tokensIn: 11,
       tokensOut: 2,
     });
-    expect(pieces).toEqual(["hi", " there"]);
+    expect(pieces.join("")).toBe("hi there");
     expect(seen[0]?.body.stream).toBe(true);
   });
 

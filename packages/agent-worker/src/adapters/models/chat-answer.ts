@@ -3,7 +3,7 @@
  * repairs serve complete answers and the pieces of a stream.
  */
 
-interface Fields {
+export interface Fields {
   [name: string]: unknown;
 }
 
@@ -57,35 +57,6 @@ function asText(value: unknown): string | null | undefined {
   return JSON.stringify(value);
 }
 
-const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
 
-const fieldsIn = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value.filter(isFields) : []);
-
-/** Repairs each piece of an event stream. */
-export function mendedStream(body: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
-  const decoder = new TextDecoder();
-  const encoder = new TextEncoder();
-  let begun = "";
-  const lines = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (bytes, controller) => {
-      const whole = (begun + decoder.decode(bytes, { stream: true })).split("\n");
-      begun = whole.pop() ?? "";
-      if (whole.length > 0) controller.enqueue(encoder.encode(whole.map((line) => `${mendedLine(line)}\n`).join("")));
-    },
-    flush: (controller) => controller.enqueue(encoder.encode(mendedLine(begun + decoder.decode()))),
-  });
-  return body.pipeThrough(lines);
-}
-
-function mendedLine(line: string): string {
-  const data = /^data:\s*(\{.*\})\s*$/.exec(line)?.[1];
-  if (data === undefined) return line;
-  try {
-    const piece: unknown = JSON.parse(data);
-    mendAnswer(piece);
-    return `data: ${JSON.stringify(piece)}`;
-  } catch {
-    // Not a complete JSON text. The SDK reports it.
-    return line;
-  }
-}
+export const fieldsIn = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value.filter(isFields) : []);

@@ -47,10 +47,10 @@ export function withSchemaFallback(endpoint: string, { held, plain }: EndpointMo
 }
 
 /** Follows S3. */
-function mayCallTools({ tools = [], toolsOver, rounds = [] }: ModelRequest): boolean {
+function mayCallTools({ tools = [], toolsOver, rounds = [], isAskedAgain }: ModelRequest): boolean {
   const last = rounds.at(-1);
   const answeredInWords = last?.reply !== undefined && !/[{[]/.test(last.text);
-  return tools.length > 0 && toolsOver !== true && !answeredInWords;
+  return tools.length > 0 && toolsOver !== true && !answeredInWords && isAskedAgain !== true;
 }
 
 /** For `turn.model`. After a refusal, the SDK asks for any JSON object, and the prompt describes the schema. */

@@ -33,7 +33,7 @@ export function asModelError(endpoint: Endpoint, error: unknown, signal: AbortSi
   const { label, apiKey, keyVariable } = endpoint;
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
-  const words = APICallError.isInstance(error) ? wordsOf(error, endpoint) : messageOf(error);
+  const words = APICallError.isInstance(error) ? wordsOf(error, endpoint) : messageOf(innerError(error));
   const message = `${label}: ${keysOf(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
@@ -62,7 +62,13 @@ const FILTERED = /"code"\s*:\s*"content_(?:filter|policy_violation)"/;
 /** The error object that the endpoint sent within a stream. The SDK may have wrapped it. */
 function sentBy(error: unknown): unknown {
   if (error instanceof Error) return "data" in error ? error.data : undefined;
-  return error;
+  return innerError(error);
+}
+
+/** Some streams have the error in a field of their event. */
+function innerError(event: unknown): unknown {
+  const { message, error, response } = (event ?? {}) as { message?: unknown; error?: unknown; response?: { error?: unknown } };
+  return message === undefined ? (response?.error ?? error ?? event) : event;
 }
 
 /** Providers of model objects read their keys from environment variables with these endings. */

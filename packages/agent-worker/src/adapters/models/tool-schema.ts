@@ -7,8 +7,20 @@ import { isZod, zodAsJson } from "../../services/calls/answer-schema.ts";
 import { schemaOf } from "../../services/calls/input-schema.ts";
 import type { ToolSpec } from "../../services/model.ts";
 
+/** By the tool's own schema, which is the same object in every round. */
+const converted = new WeakMap<object, Schema<unknown>>();
+
+export function toolSchema(tool: ToolSpec): Schema<unknown> {
+  const { inputSchema: given } = tool;
+  // Other schemas may change.
+  if (typeof given !== "object" || given === null || !isZod(given)) return convert(tool);
+  const schema = converted.get(given) ?? convert(tool);
+  converted.set(given, schema);
+  return schema;
+}
+
 /** Checks the input, but leaves it as the model sent it. The SDK would put the schema's own values into the history. */
-export function toolSchema({ name, inputSchema }: ToolSpec): Schema<unknown> {
+function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
   const given = schemaOf(inputSchema);
   const schema = asSchema(given as FlexibleSchema<unknown>);
   const describe = async (): Promise<JSONSchema7> => {

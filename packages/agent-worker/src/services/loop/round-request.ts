@@ -52,6 +52,7 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
   const room = Math.max(contextTokens - fixed, Math.floor(contextTokens * ROOM_SHARE_MIN));
   const isLast = (dispatch.rounds ?? 0) + 1 >= roundsMax;
   const misfits = history.entries.length - 1 - history.entries.findLastIndex(({ round }) => round?.reply === undefined);
+  const isAskedAgain = misfits > 0 && !/[{[]/.test(history.entries.at(-1)?.round?.text ?? "");
   return (model) => {
     const reader = readerOf(dispatch, model, tools, room);
     const opening = openingOf(history, reader);
@@ -65,7 +66,7 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
     const request = { ...asked, key, prompt: dispatch.input, ...(specs.length === 0 ? {} : { tools: specs }) };
     if (older > 0) return { request, plan: { request: key, summaryUpTo: (parts[older] as Part).seq } };
     const plan: Plan = { request: key, ...(isLast ? { isLast } : {}), ...(isLast || misfits >= MISFITS_MAX ? { mustFit: true } : {}) };
-    return { request: schema === undefined ? request : { ...request, schema }, plan };
+    return { request: schema === undefined ? request : { ...request, schema, ...(isAskedAgain ? { isAskedAgain } : {}) }, plan };
   };
 }
 

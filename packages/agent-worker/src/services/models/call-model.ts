@@ -70,6 +70,11 @@ async function streamed(model: Model, request: ModelRequest, ports: GenerationPo
   const say = (text: string): void => {
     if (text !== "") ports.emit(text);
   };
+  if (ports.settings?.stream === false) {
+    const whole = await model.generate(request, ports.signal());
+    say(withoutThoughts(whole.text));
+    return whole;
+  }
   const answer = await model.stream(request, ports.signal(), (piece) => say(thoughts.pass(piece)));
   say(thoughts.end());
   return answer;
