@@ -2,7 +2,8 @@
  * Runs a benchmark by name: `node bench/main.ts NAME …`. `path` measures the whole system. Every other file in this folder measures one part or decision. Data
  * goes to stdout, progress to stderr. Exit codes: 1 failed, 2 wrong usage.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { PATH_HELP, type PathOptions, readOptions } from "./path/options.ts";
@@ -48,11 +49,18 @@ async function path(args: readonly string[]): Promise<number> {
   return 0;
 }
 
+/** Waits until the benchmark has cleaned up. The terminal sends SIGINT to both processes. */
+async function other(name: string, args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, [join(import.meta.dirname, `${name}.ts`), ...args], { stdio: "inherit" });
+  process.on("SIGINT", () => undefined).on("SIGTERM", () => child.kill("SIGTERM"));
+  await once(child, "exit");
+  return child.exitCode ?? FAILED;
+}
+
 const [name, ...args] = process.argv.slice(2);
 if (name === "path") process.exitCode = await path(args);
-else if (name !== undefined && others.includes(name)) {
-  process.exitCode = spawnSync(process.execPath, [join(import.meta.dirname, `${name}.ts`), ...args], { stdio: "inherit" }).status ?? 1;
-} else if (name === undefined || name === "--help" || name === "-h") process.stdout.write(HELP);
+else if (name !== undefined && others.includes(name)) process.exitCode = await other(name, args);
+else if (name === undefined || name === "--help" || name === "-h") process.stdout.write(HELP);
 else {
   process.stderr.write(`unknown benchmark "${name}"\n\n${HELP}`);
   process.exitCode = USAGE;

@@ -4,11 +4,11 @@
  * of the workspace. `npm ci` installs them once into a cache folder from their own lockfile, without running install scripts. If that fails,
  * the result contains the reason.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CHAIN_HOPS, FACTS, LONG_HOPS } from "../shared/load.ts";
+import { cacheOf, canBeOffline, installPeers, OFFLINE, runIn } from "../shared/peer-packages.ts";
 import { median, quantile } from "../shared/statistics.ts";
 import { windowRatio } from "./hand-off.ts";
 import { measureOneProcess } from "./one-process.ts";
@@ -18,11 +18,9 @@ import type { Peer } from "./peer.ts";
 export type Peers = { readonly kind: "measured"; readonly peers: readonly Peer[] } | { readonly kind: "missing"; readonly why: string };
 
 const FROM = join(import.meta.dirname, "..", "peers");
-const CACHE = join(import.meta.dirname, "..", "..", "node_modules", ".cache", "triad-bench-peers");
-const FILES = ["package.json", "package-lock.json", "langgraph.mjs", "restate.mjs"] as const;
-const INSTALL_MS_MAX = 300_000;
+const CACHE = cacheOf("triad-bench-peers");
+const PROGRAMS = ["langgraph.mjs", "node-sqlite.mjs", "restate.mjs"] as const;
 const RUN_MS_MAX = 600_000;
-const TAIL_CHARACTERS = 300;
 
 interface Program {
   readonly file: string;
@@ -32,9 +30,6 @@ interface Program {
   /** Whether to run without a network. Restate would ask GitHub for its latest version, and no setting prevents that. */
   readonly offline?: boolean;
 }
-
-/** Runs a command in its own network namespace, which has only loopback. */
-const OFFLINE: readonly string[] = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$0" "$@"'];
 
 const LANGGRAPH: readonly Program[] = [
   { file: "langgraph.mjs", saver: "memory", name: "LangGraph.js, memory saver (one process, nothing on disk)" },
@@ -50,7 +45,8 @@ export async function measurePeers(widths: readonly number[], amounts: Amounts, 
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
   try {
     say("npm ci");
-    await install();
+    await installPeers(FROM, CACHE);
+    for (const file of PROGRAMS) copyFileSync(join(FROM, file), join(CACHE, file));
     const own: Peer[] = [];
     const restate: Peer[] = [];
     const hasRestate = canBeOffline();
@@ -87,22 +83,6 @@ function medianOf(rounds: readonly Peer[]): readonly Peer[] {
   }));
 }
 
-const canBeOffline = (): boolean => {
-  const [command = "", ...args] = OFFLINE;
-  return spawnSync(command, [...args, "true"]).status === 0;
-};
-
-/** Installs the packages unless the same lockfile is already installed. */
-async function install(): Promise<void> {
-  const done = join(CACHE, "installed");
-  const lock = readFileSync(join(FROM, "package-lock.json"), "utf8");
-  mkdirSync(CACHE, { recursive: true });
-  for (const file of FILES) copyFileSync(join(FROM, file), join(CACHE, file));
-  if (existsSync(done) && readFileSync(done, "utf8") === lock) return;
-  await run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], INSTALL_MS_MAX);
-  writeFileSync(done, lock);
-}
-
 async function measureOne(
   { file, saver, name, offline = false }: Program,
   folder: string,
@@ -121,31 +101,11 @@ async function measureOne(
     windowMs: amounts.peerWindowMs,
   };
   const [command = "", ...args] = [...(offline ? OFFLINE : []), process.execPath, file, JSON.stringify(order)];
-  const output = await run(command, args, RUN_MS_MAX);
+  const output = await runIn(CACHE, command, args, RUN_MS_MAX);
   const { hopsMs, stepsPerSecond } = JSON.parse(output.trim().split("\n").at(-1) ?? "") as {
     readonly hopsMs: readonly (readonly number[])[];
     readonly stepsPerSecond: Readonly<Record<string, number>>;
   };
   const all = hopsMs.flat();
   return { name, stepsPerSecond, hopP50Ms: quantile(all, 0.5), hopP99Ms: quantile(all, 0.99), hop200OverHop2: windowRatio(hopsMs) };
-}
-
-/** Runs a command in the cache folder. Returns its standard output, or throws with the end of its error output. */
-function run(command: string, args: readonly string[], timeoutMs: number): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { cwd: CACHE, stdio: ["ignore", "pipe", "pipe"], timeout: timeoutMs, killSignal: "SIGKILL" });
-    let output = "";
-    let errors = "";
-    child.stdout.on("data", (chunk: Buffer) => {
-      output += chunk.toString("utf8");
-    });
-    child.stderr.on("data", (chunk: Buffer) => {
-      errors = (errors + chunk.toString("utf8")).slice(-TAIL_CHARACTERS);
-    });
-    child.once("error", reject);
-    child.once("close", (code, signal) => {
-      if (code === 0) resolve(output);
-      else reject(new Error(`${command} ${args[0] ?? ""} ended with ${code ?? signal}: ${errors.trim()}`));
-    });
-  });
 }

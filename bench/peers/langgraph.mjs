@@ -8,9 +8,9 @@
  */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { Annotation, MemorySaver, START, StateGraph } from "@langchain/langgraph";
 import { SqliteSaver } from "@langchain/langgraph-checkpoint-sqlite";
+import { NodeSqlite } from "./node-sqlite.mjs";
 
 const order = JSON.parse(process.argv[2]);
 
@@ -36,43 +36,6 @@ function graphOf(saver, hops) {
     .addConditionalEdges("ping", to("pong"), ["pong", "__end__"])
     .addConditionalEdges("pong", to("ping"), ["ping", "__end__"])
     .compile({ checkpointer: saver });
-}
-
-/** The parts of better-sqlite3 that SqliteSaver uses, on top of Node's own SQLite. Needs no native build, so it installs anywhere. */
-class NodeSqlite {
-  #db;
-  constructor(file, synchronous) {
-    this.#db = new DatabaseSync(file);
-    this.#db.exec(`PRAGMA synchronous=${synchronous}`);
-  }
-  pragma(text) {
-    this.#db.exec(`PRAGMA ${text}`);
-  }
-  exec(sql) {
-    this.#db.exec(sql);
-  }
-  prepare(sql) {
-    const statement = this.#db.prepare(sql);
-    const bound = (values) => values.map((value) => value ?? null);
-    return {
-      get: (...values) => statement.get(...bound(values)),
-      all: (...values) => statement.all(...bound(values)),
-      run: (...values) => statement.run(...bound(values)),
-    };
-  }
-  transaction(run) {
-    return (...values) => {
-      this.#db.exec("BEGIN");
-      try {
-        const result = run(...values);
-        this.#db.exec("COMMIT");
-        return result;
-      } catch (error) {
-        this.#db.exec("ROLLBACK");
-        throw error;
-      }
-    };
-  }
 }
 
 const saverOf = (name) => {

@@ -23,7 +23,16 @@ export function cpuUs(pid: number): number {
 
 /** The resident memory in MiB. */
 export function rssMib(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(readProc(pid, "status"))?.[1] ?? Number.NaN) / 1024;
+  return statusMib(pid, "VmRSS");
+}
+
+/** The most resident memory that the process has had, in MiB. */
+export function peakRssMib(pid: number): number {
+  return statusMib(pid, "VmHWM");
+}
+
+function statusMib(pid: number, field: string): number {
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(readProc(pid, "status"))?.[1] ?? Number.NaN) / 1024;
 }
 
 /** Reads a value of each process, by name. */

@@ -1,0 +1,81 @@
+/** The processor time of a model call in support chats, and of a round of a long task. */
+import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+import { FINAL_ANSWER, LongTask, supportReply } from "./scripts.ts";
+import type { System } from "./system.ts";
+import type { Figures, Stage } from "./trial.ts";
+import { chatOf } from "./workload.ts";
+
+const CHATS_AT_ONCE = 16;
+const TOKEN_MS = 5;
+const WARM_ROUNDS = 60;
+/** Work that a system puts off counts too, such as a checkpoint. So does its idle work in this time. */
+const AFTERMATH_MS = 1_000;
+
+async function cpuMsOf(system: System, work: () => Promise<void>): Promise<number> {
+  const before = system.usage().cpuMs;
+  await work();
+  await pause(AFTERMATH_MS);
+  return system.usage().cpuMs - before;
+}
+
+/** Returns the share of the answers that arrived whole as a stream. Throws if an answer is wrong. */
+async function holdChats(system: System, count: number): Promise<number> {
+  const waiting = Array.from({ length: count }, (_, chat) => chatOf(chat));
+  const wereStreamed: boolean[] = [];
+  const customer = async (): Promise<void> => {
+    for (let chat = waiting.shift(); chat !== undefined; chat = waiting.shift()) {
+      const conversation = randomUUID();
+      for (const { input, replies } of chat) {
+        wereStreamed.push(await system.ask({ to: "support", conversation, input }, replies.at(-1)?.text ?? ""));
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: CHATS_AT_ONCE }, customer));
+  return wereStreamed.filter(Boolean).length / wereStreamed.length;
+}
+
+export async function measureChat({ system, model, size, say }: Stage): Promise<Figures> {
+  await system.start();
+  say("warming up");
+  model.script = supportReply;
+  await holdChats(system, size);
+  say(`${size} chats`);
+  let [calls, promptBytes, streamedShare] = [0, 0, 0];
+  model.script = (request) => {
+    calls++;
+    promptBytes += JSON.stringify(request).length;
+    return { ...supportReply(request), tokenMs: TOKEN_MS };
+  };
+  const cpuMs = await cpuMsOf(system, async () => {
+    streamedShare = await holdChats(system, size);
+  });
+  return {
+    "processor ms a model call": cpuMs / calls,
+    "model calls": calls,
+    "KB of a prompt": promptBytes / calls / 1024,
+    "% of answers streamed whole": 100 * streamedShare,
+    "peak MiB": system.usage().peakMib,
+  };
+}
+
+/** @param to the agent that does the task */
+export async function measureTask({ system, model, size, say }: Stage, to: string): Promise<Figures> {
+  const run = async (task: LongTask): Promise<void> => {
+    model.script = (request) => task.reply(request);
+    await system.ask({ to, conversation: randomUUID(), input: "A test fails." }, FINAL_ANSWER);
+  };
+  await system.start();
+  say("warming up");
+  await run(new LongTask(Math.min(size, WARM_ROUNDS)));
+  say(`${size} rounds`);
+  const task = new LongTask(size);
+  const cpuMs = await cpuMsOf(system, () => run(task));
+  return {
+    "processor ms a round": cpuMs / size,
+    "uncached KB a round": task.uncachedBytes / size / 1024,
+    "KB of prompts a round": task.promptBytes / size / 1024,
+    summaries: task.summaries,
+    "peak MiB": system.usage().peakMib,
+  };
+}

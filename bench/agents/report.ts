@@ -1,0 +1,61 @@
+/** The tables of `bench agents`, in Markdown: one for each part and size, with a column for each system. */
+import { median } from "../shared/statistics.ts";
+import type { AgentsResults, Series } from "./run.ts";
+import { type Part, SYSTEM_TITLES } from "./trial.ts";
+
+const TITLES: Readonly<Record<Part, string>> = {
+  chat: "support chats",
+  task: "rounds of one task",
+  steps: "rounds in one hand-written step",
+  long: "rounds of one task, with kills",
+  many: "conversations at once",
+  idle: "seconds without work",
+};
+
+/** These figures get their range, and a row of ratios. */
+const COMPARED = /^(processor ms a (model call|round)|uncached KB a round)$/;
+
+const shown = (value: number): string =>
+  value.toLocaleString("en-US", Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 });
+
+const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+
+const numbersOf = ({ figures }: Series, name: string): readonly number[] =>
+  figures.map((one) => one[name]).filter((value) => typeof value === "number");
+
+function cell(series: Series, name: string): string {
+  const numbers = numbersOf(series, name);
+  const texts = series.figures.map((one) => one[name]).filter((value) => typeof value === "string");
+  const [low, high] = [shown(Math.min(...numbers)), shown(Math.max(...numbers))];
+  const range = COMPARED.test(name) && low !== high ? ` (${low} to ${high})` : "";
+  return [...(numbers.length > 0 ? [shown(median(numbers)) + range] : []), ...new Set(texts)].join("; ") || "–";
+}
+
+/** The median of the ratios of trials that ran one after the other. */
+function ratio(own: Series, other: Series, name: string): string {
+  const others = numbersOf(other, name);
+  const ratios = numbersOf(own, name)
+    .slice(0, others.length)
+    .map((value, n) => value / (others[n] ?? Number.NaN));
+  return own === other || ratios.length === 0 ? "–" : median(ratios).toFixed(2);
+}
+
+function table(title: string, columns: readonly Series[]): string {
+  const names = new Set(columns.flatMap(({ figures }) => figures.flatMap((one) => Object.keys(one))));
+  const own = columns.length > 1 ? columns.find(({ system }) => system === "dev") : undefined;
+  const rows = [...names].flatMap((name) => [
+    [name, ...columns.map((one) => cell(one, name))],
+    ...(own !== undefined && COMPARED.test(name) ? [["  triad dev ÷ this system", ...columns.map((one) => ratio(own, one, name))]] : []),
+  ]);
+  const head = [title, ...columns.map(({ system }) => SYSTEM_TITLES[system])];
+  const trials = ["trials", ...columns.map(({ figures }) => String(figures.length))];
+  const failures = columns.flatMap(({ system, failure }) => (failure === undefined ? [] : [`\n${SYSTEM_TITLES[system]}: ${failure}`]));
+  return [...[head, head.map(() => "---"), ...rows, trials].map(row), ...failures].join("\n");
+}
+
+export function renderAgentsReport({ command, machine, series, wallSeconds }: AgentsResults): string {
+  const { cores, cpu, node, commit, loadAverage } = machine;
+  const tables = [...Map.groupBy(series, ({ part, size }) => `${part}: ${shown(size)} ${TITLES[part]}`)];
+  const about = `${command}: ${wallSeconds} s on ${cores} cores (${cpu}), Node ${node}, commit ${commit}, load ${loadAverage} at the start.`;
+  return `${[`${about}\nThe model is simulated. Figures are medians of the trials.`, ...tables.map((one) => table(...one))].join("\n\n")}\n`;
+}

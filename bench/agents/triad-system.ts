@@ -1,0 +1,61 @@
+/** Triad as `triad dev`, or as the cluster of `triad up`, with default options. A customer submits a task and follows its events. */
+import { join } from "node:path";
+import type { ClusterView } from "@triad/testkit";
+import { askEvents, askJson } from "./http.ts";
+import { type Answer, type Message, type Place, System } from "./system.ts";
+
+const MAIN = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "main.ts");
+const TEAM = join(import.meta.dirname, "team.ts");
+const SHAPES = {
+  dev: { args: ["dev", TEAM], coordinators: 1, workers: 1 },
+  cluster: { args: ["up", "--team", TEAM], coordinators: 3, workers: 2 },
+} as const;
+
+interface TaskEvent {
+  readonly text?: string;
+  readonly n?: number;
+  readonly step?: number;
+  readonly error?: { readonly code: string; readonly message: string };
+}
+
+export class TriadSystem extends System {
+  readonly #shape: (typeof SHAPES)[keyof typeof SHAPES];
+  #sent = 0;
+
+  constructor(place: Place, shape: keyof typeof SHAPES) {
+    super(place);
+    this.#shape = SHAPES[shape];
+  }
+
+  async start(): Promise<void> {
+    const { args, workers } = this.#shape;
+    this.run(process.execPath, [MAIN, ...args, "--http", String(this.place.port), "--data-dir", join(this.place.folder, "data")]);
+    await this.ready(async () => (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0).length >= workers);
+  }
+
+  view(): Promise<ClusterView> {
+    return askJson(`${this.url()}/v1/cluster`);
+  }
+
+  async send(message: Message): Promise<Answer> {
+    return this.follow(await this.submit(message));
+  }
+
+  /** Returns the URL of the task. The coordinators take turns. */
+  async submit(message: Message): Promise<string> {
+    const tasks = `${this.url(this.#sent++ % this.#shape.coordinators)}/v1/tasks`;
+    return `${tasks}/${(await askJson<{ readonly task: string }>(`${tasks}?follow=true`, message)).task}`;
+  }
+
+  async follow(task: string): Promise<Answer> {
+    let streamed = "";
+    let last: TaskEvent & { readonly event?: string | undefined } = {};
+    for await (const { event, data } of askEvents(`${task}/events`)) {
+      last = { ...(JSON.parse(data) as TaskEvent), event };
+      if (event === "delta") streamed += last.text;
+      if (event === "waiting") await askJson(`${task}/effects/${last.n}`, { answer: "yes", step: last.step });
+    }
+    if (last.event === "completed") return { streamed, output: async () => (await askJson<{ readonly output: string }>(task)).output };
+    throw new Error(last.error === undefined ? `the events ended with "${last.event}"` : `${last.error.code}: ${last.error.message}`);
+  }
+}

@@ -1,0 +1,43 @@
+/** A trial is one measurement of one system, which starts with empty data. It has a process of its own, with the simulated model and the customers. */
+import type { SimulatedModel } from "./simulated-model.ts";
+import type { Place, System } from "./system.ts";
+
+export const PARTS = ["chat", "task", "steps", "long", "many", "idle"] as const;
+export type Part = (typeof PARTS)[number];
+
+export const SYSTEM_TITLES = {
+  "ai-sdk": "AI SDK alone",
+  restate: "Restate",
+  langgraph: "LangGraph.js, SQLite",
+  dev: "triad dev",
+  cluster: "Triad cluster",
+} as const;
+export type SystemName = keyof typeof SYSTEM_TITLES;
+
+export interface Trial {
+  readonly part: Part;
+  readonly system: SystemName;
+  /** Conversations, rounds or seconds, by the part. */
+  readonly size: number;
+  /** The trial is ended after this time. */
+  readonly limitSeconds: number;
+}
+
+/** The argument of a trial's process. */
+export interface TrialOrder extends Trial {
+  readonly place: Omit<Place, "modelUrl">;
+}
+
+/** The figures by their names in the tables. A text says why there is no number, or lists errors. */
+export type Figures = Readonly<Record<string, number | string>>;
+
+/** Each line that a trial's process prints is one of these, as JSON. */
+export type TrialLine = { readonly progress: string } | { readonly figures: Figures } | { readonly failure: string };
+
+/** What a measurement works with. The system is not started yet. */
+export interface Stage<S extends System = System> extends Pick<Trial, "size" | "limitSeconds"> {
+  readonly system: S;
+  readonly model: SimulatedModel;
+  readonly folder: string;
+  say(progress: string): void;
+}
