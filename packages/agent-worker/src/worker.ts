@@ -32,6 +32,7 @@ import { LeaderLink } from "./services/cluster/leader-link.ts";
 import { transcriptSource } from "./services/cluster/transcript-source.ts";
 import { ModelQueue } from "./services/models/model-queue.ts";
 import { AgentPool } from "./services/pool/agent-pool.ts";
+import { FullAgents } from "./services/pool/full-agents.ts";
 import { stepSettler } from "./services/pool/step-settler.ts";
 import { WorkerSession } from "./services/pool/worker-session.ts";
 import type { CallEnd, EffectCommand, EffectRecorder, ModelTurns, StepSink, ThreadEvents, TranscriptReader } from "./services/ports.ts";
@@ -132,7 +133,7 @@ async function start(
     ...{ bus, link, uploader, metrics, log, soon: endOfTurn, cluster: directory.cluster },
     settled: (fence) => pool.settled(fence),
   });
-  const pool = poolOf(options, threads, loaded.manifest, sink, metrics, () => session.beatSoon());
+  const pool = poolOf(options, threads, loaded.manifest, sink, metrics, log, () => session.beatSoon());
   const line = new ModelQueue({ clock: PROCESS_CLOCK, directory, worker: options.id, soon: endOfTurn });
   closers.push(() => line.close());
   wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), line);
@@ -284,11 +285,13 @@ function poolOf(
   manifest: TeamManifest,
   sink: StepSink,
   metrics: PrometheusMetrics,
+  log: Logger,
   lacking: () => void,
 ): AgentPool {
   const timeouts = new Map(manifest.agents.map((agent) => [agent.name, agent.timeoutMs]));
   const timeoutMsOf = (agent: string): number => timeouts.get(agent) ?? limits.TIMEOUT_MS_DEFAULT;
-  return new AgentPool({ worker: options.id, threads, sink, metrics, clock: PROCESS_CLOCK, timeoutMsOf, lacking });
+  const fullAgents = new FullAgents(manifest, (agent, message) => log.warn({ agent }, message));
+  return new AgentPool({ worker: options.id, threads, sink, metrics, clock: PROCESS_CLOCK, fullAgents, timeoutMsOf, lacking });
 }
 
 async function httpOf(

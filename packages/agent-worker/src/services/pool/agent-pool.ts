@@ -22,6 +22,7 @@ import { commandOfDeath, commandOfOutcome } from "../results/step-command.ts";
 import { Actors } from "./actors.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 import { EndedFences } from "./ended-fences.ts";
+import type { FullAgents } from "./full-agents.ts";
 import { type HeldStep, heldStep, liveEvent } from "./held-step.ts";
 import { ThreadChoice } from "./thread-choice.ts";
 
@@ -31,6 +32,7 @@ export interface AgentPoolOptions {
   readonly sink: StepSink;
   readonly metrics: WorkerMetrics;
   readonly clock: Clock;
+  readonly fullAgents?: FullAgents;
   timeoutMsOf(agent: string): number;
   /** A step was given back because its dispatch was incomplete. The leader must hear at once that it is not held. */
   lacking(): void;
@@ -148,6 +150,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     const { fence } = command;
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted) return { outcome: "fenced" };
+    this.options.fullAgents?.recorded(command, step, this.steps);
     const result = await this.options.sink.record(command, bytes, isApart);
     if (result.outcome === "fenced" || result.outcome === "ended") this.abort([fence]);
     else if (result.effect?.parked === true) step.aborted = true;

@@ -1,0 +1,41 @@
+/** Warns once for each agent whose default `concurrency` is used up by steps that only wait for a model. */
+import { effectKind, limits, type TeamManifest } from "@triad/protocol";
+import type { EffectCommand } from "../ports.ts";
+import type { HeldStep } from "./held-step.ts";
+
+const PLACES = limits.CONCURRENCY_DEFAULT;
+
+export class FullAgents {
+  /** Those with the default, until they are warned of. */
+  private readonly watched: Set<string>;
+  private readonly warn: (agent: string, message: string) => void;
+  /** The number of a step's latest call of a model, while it has no answer. */
+  private readonly waiting = new WeakMap<HeldStep, number>();
+
+  constructor({ agents }: Pick<TeamManifest, "agents">, warn: (agent: string, message: string) => void) {
+    const withDefault = agents.filter(({ concurrency, instructed }) => concurrency === PLACES && instructed !== "rounds");
+    this.watched = new Set(withDefault.map(({ name }) => name));
+    this.warn = warn;
+  }
+
+  /** @param held all steps of the worker */
+  recorded(command: EffectCommand, step: HeldStep, held: ReadonlyMap<number, HeldStep>): void {
+    const { agent } = step.dispatch;
+    if (!this.watched.has(agent)) return;
+    if (command.type === "EffectDone") {
+      if (this.waiting.get(step) === command.n) this.waiting.delete(step);
+      return;
+    }
+    if (effectKind(command).operation !== "chat") return;
+    this.waiting.set(step, command.n);
+    const own = [...held.values()].filter(({ dispatch }) => dispatch.agent === agent);
+    const waiting = own.filter((other) => this.waiting.has(other)).length;
+    if (own.length < PLACES || waiting <= PLACES / 2) return;
+    this.watched.delete(agent);
+    this.warn(
+      agent,
+      `the agent "${agent}" runs ${PLACES} steps on this worker, which is its \`concurrency\`, and most of them only wait for a model. Further tasks wait for ` +
+        `a place. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/agents.md)`,
+    );
+  }
+}
