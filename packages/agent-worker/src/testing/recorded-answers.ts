@@ -53,6 +53,7 @@ export function modelOfAnswers({ answersFile }: RecordedAnswers, real: () => Pro
   };
   return {
     label: "recorded answers",
+    findsByResults: true,
     generate,
     stream: async (request, signal, piece) => {
       const answer = await generate(request, signal);

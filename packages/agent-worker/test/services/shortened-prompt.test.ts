@@ -14,7 +14,7 @@ test.each([
     model: "m",
     prompt: [{ role: "system", content: `first ${text}` }, ...earlier, { role: "user", content: `${text} last` }],
   };
-  const input = shortenedPrompt(given, JSON.stringify(given), limits.INPUT_SHOWN_BYTES_MAX);
+  const input = shortenedPrompt(given, limits.INPUT_SHOWN_BYTES_MAX);
   expect(utf8Length(input)).toBeLessThanOrEqual(limits.INPUT_SHOWN_BYTES_MAX);
   const shown = modelCallWords({ input })?.sent.map(messageText).join() ?? "";
   expect(shown).toMatch(/^first .*not recorded.* last$/s);

@@ -4,7 +4,7 @@ import type { CommandResult, Dispatch, JournalEntry, OpenEffect, StoredBody } fr
 import pino from "pino";
 import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
-import type { EffectCommand, EffectRecorder, StepOutcome } from "../../src/services/ports.ts";
+import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/services/ports.ts";
 import { commandOfOutcome } from "../../src/services/results/step-command.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
 import { type StepStart, startStep } from "../../src/testing/step-start.ts";
@@ -81,6 +81,10 @@ export class StepStarts {
   answer: (request: ModelRequest) => string | ModelAnswer | Promise<string> = () => "answer";
   step: AgentConfig["step"];
   timeoutMs = 60_000;
+  contextTokens = 65_536;
+  sdk: SdkPorts = NO_SDK;
+  /** A test can replace it with the code of a release. */
+  starter: typeof startStep = startStep;
   template = "{{input:text}}";
   /** Version of the code. Without one, the code may have been edited between two starts. */
   version: string | undefined;
@@ -92,16 +96,16 @@ export class StepStarts {
 
   /** Starts the step with everything that is journaled so far. */
   begin(more: Partial<Dispatch> = {}): StepStart {
-    const { timeoutMs, step, recorder, template } = this;
-    const agent = defineAgent({ name: "a", prompt: { template, version: 1 }, model: "fake:m", timeoutMs, step });
+    const { timeoutMs, contextTokens, step, recorder, template } = this;
+    const agent = defineAgent({ name: "a", prompt: { template, version: 1 }, model: "fake:m", timeoutMs, contextTokens, step });
     const readBody = async ({ ref }: StoredBody): Promise<string> => this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
-    return startStep(defineTeam({ name: "t", agents: [agent] }), this.last, {
+    return this.starter(defineTeam({ name: "t", agents: [agent] }), this.last, {
       memory: new ConversationMemory({ read: () => Promise.reject(new Error("nobody was to be asked")), readBody }, sha256),
       effects: recorder,
       log: pino({}, { write: (line) => void this.logged.push(line) }),
       model: async () => this.model,
-      sdk: NO_SDK,
+      sdk: this.sdk,
       ...(this.version === undefined ? {} : { version: this.version }),
     });
   }

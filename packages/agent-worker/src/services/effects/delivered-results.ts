@@ -12,6 +12,13 @@ export class DeliveredResults {
   latestAt: number | undefined;
   /** The time of the last sleep, answer or called agent that the code has waited for. */
   waitedAt: number | undefined;
+  /** How many answers of models the code has got, and how many results of tools. */
+  answers = 0;
+  toolResults = 0;
+  /** How often the code has read `turn.now()`. */
+  timeReads = 0;
+  /** Whether a result is new in this start. */
+  hasNew = false;
   private seq: number;
   private readonly timeRule: ReturnType<typeof timeRuleOf>;
 
@@ -25,16 +32,25 @@ export class DeliveredResults {
     return { waits: this.waitedAt, all: this.latestAt, none: undefined }[this.timeRule];
   }
 
+  /** Whether a model and its tools have been taking turns, also in this start. */
+  get isLoopAtWork(): boolean {
+    return this.hasNew && this.answers > 0 && this.answers + this.toolResults > 1;
+  }
+
   /** The code gets a result. */
   deliver({ seq = 0, at = 0 }: Delivery, call: EffectCall): void {
     this.lastSeq = Math.max(this.lastSeq, seq);
+    const { operation, endedBy } = kindOf(call);
+    if (operation === "chat") this.answers++;
+    if (operation === "execute_tool") this.toolResults++;
     if (at === 0) return;
     this.latestAt = Math.max(this.latestAt ?? 0, at);
-    if (kindOf(call).endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
+    if (endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
   }
 
   /** The place and the time of a new result. */
   next(): Required<Delivery> {
+    this.hasNew = true;
     return { seq: ++this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };
   }
 }

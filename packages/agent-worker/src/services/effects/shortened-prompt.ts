@@ -2,7 +2,7 @@
  * Shortens the input of a model call for the log. Its beginning alone would lose the last message, which is what people look for. So long texts and lists
  * lose their middle instead, and the result is still JSON.
  */
-import { type Json, utf8Length } from "@triad/protocol";
+import { utf8Length } from "@triad/protocol";
 
 const TEXT_LENGTH_MIN = 80;
 /** Lists get shorter together with the texts. */
@@ -21,12 +21,25 @@ function shortened(item: unknown, length: number): unknown {
   return [item[0], `[… ${item.length - kept - 1} more not recorded …]`, ...item.slice(-kept)];
 }
 
-/** @param text the input as JSON. The result is longer than `bytesMax` only if the input has very many fields. */
-export function shortenedPrompt(input: Json, text: string, bytesMax: number): string {
-  let short = text;
+/** @param input plain JSON. The result is longer than `bytesMax` only if the input has very many fields. Then its end is incomplete. */
+export function shortenedPrompt(input: unknown, bytesMax: number): string {
+  let short = textOf(input, Number.POSITIVE_INFINITY, bytesMax);
   for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK) {
     if (short.length <= bytesMax && utf8Length(short) <= bytesMax) break;
-    short = JSON.stringify(input, (_name, item: unknown) => shortened(item, length));
+    short = textOf(input, length, bytesMax);
   }
   return short;
+}
+
+/** Stops as soon as the text is too long, so that a long prompt costs no more than a short one. */
+function textOf(input: unknown, length: number, bytesMax: number): string {
+  let written = 0;
+  return JSON.stringify(input, (name, item: unknown) => {
+    if (written > bytesMax) return undefined;
+    const short = shortened(item, length);
+    if (short !== undefined) written += Number.isNaN(Number(name)) ? name.length : 1;
+    if (typeof short !== "string") return short;
+    written += short.length;
+    return short.slice(0, bytesMax + 1);
+  });
 }

@@ -4,10 +4,10 @@ import type { Dispatch, Json } from "@triad/protocol";
 import { countTokens } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { Tool } from "../../turn.ts";
-import { inputSchemaText } from "../calls/input-schema.ts";
 import { askedFor } from "../calls/typed-answer.ts";
-import type { ModelRequest, ToolSpec } from "../model.ts";
+import type { ModelRequest } from "../model.ts";
 import { toolSpecs } from "../models/generate-options.ts";
+import { describe } from "../models/tool-size.ts";
 import type { History } from "./history.ts";
 import { messagesIn, note, openingOf, type Part, partsOf, readerOf, tokensIn, tooOld } from "./history-messages.ts";
 
@@ -75,28 +75,4 @@ function toSumUp(parts: readonly Part[], room: number, opening: number): number 
   if (opening + tokensIn(parts) <= room) return 0;
   const readable = parts.length - tooOld(parts.toReversed(), room - opening);
   return Math.min(tooOld(parts, room * KEPT_SHARE), readable);
-}
-
-interface Described {
-  readonly digest: string;
-  readonly tokens: number;
-}
-
-/** By the schema, which is the same object in every round. */
-const described = new WeakMap<object, Map<string, Described>>();
-const NO_SCHEMA = {};
-const DESCRIPTIONS_KEPT = 256;
-
-async function describe({ name, description, inputSchema, more }: ToolSpec): Promise<Described> {
-  const schema = (inputSchema ?? NO_SCHEMA) as object;
-  const byWords = described.get(schema) ?? new Map<string, Described>();
-  const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
-  let known = byWords.get(words);
-  if (known === undefined) {
-    const text = `${words} ${(await inputSchemaText(inputSchema)) ?? ""}`;
-    known = { digest: hash("sha256", text, "hex"), tokens: countTokens(text) };
-    if (byWords.size >= DESCRIPTIONS_KEPT) byWords.clear();
-    described.set(schema, byWords.set(words, known));
-  }
-  return known;
 }

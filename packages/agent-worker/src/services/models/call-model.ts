@@ -14,7 +14,7 @@ export interface GenerationPorts extends ModelPorts {
   readonly declared: string | undefined;
   readonly models: readonly ListedModel[];
   readonly settings: ModelSettings | undefined;
-  /** For the prompt and all tool results together. */
+  /** For the whole request. */
   readonly contextTokens: number;
   /** A guardrail checks the answer first, so nothing is streamed. */
   readonly holdsText: boolean;
@@ -32,14 +32,14 @@ export interface Asked {
 export function callModel(
   tools: Readonly<Record<string, Tool>>,
   given: GenerationPorts,
-  askedOf: (model: string | undefined) => Asked,
+  askedOf: (declared: string | undefined, model: Model) => Asked,
 ): Promise<Json> {
   return firstAnswer(given.models, given, async ({ declared, load }, ports, began) => {
     // Includes loading the model, which the first call in a thread does.
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const { request, stream, recorded } = askedOf(declared);
+      const { request, stream, recorded } = askedOf(declared, model);
       const emit = (text: string): void => {
         began();
         ports.emit(text);

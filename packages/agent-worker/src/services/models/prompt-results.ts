@@ -1,4 +1,7 @@
-/** Shortens tool results in a prompt of the AI SDK to fit the token budget. */
+/**
+ * Shortens tool results in a prompt of the AI SDK as levels 0 to 2 do. They identify a model call by the result, and files of recorded answers hold it. So it
+ * must never change. sdk-prompt.ts makes what a provider gets.
+ */
 import type { LanguageModelV4CallOptions, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
 import { countTokens } from "../../core/index.ts";
 import { shownResults } from "./shown-text.ts";

@@ -15,23 +15,30 @@ import type {
 import { withoutThoughts } from "../../core/index.ts";
 import { withoutFence } from "../calls/typed-answer.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
+import type { Model, SdkModel } from "../model.ts";
 import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
 import { jsonTextOf } from "./given-messages.ts";
 import { firstAnswer, type ListedModel } from "./model-list.ts";
 import type { TokenCounts } from "./price.ts";
 import { withinBudget } from "./prompt-results.ts";
+import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect } from "./stream-answer.ts";
 
 const NAME = "model";
 
+export interface LoadedModel extends SdkModel {
+  readonly loaded: Model;
+}
+
 export interface RecordedModelPorts extends ModelPorts {
   /** Shown to people and recorded: the provider and the model's name. */
   readonly label: string;
-  /** Token budget of the whole prompt. Tool results are shortened to fit. */
+  /** Token budget of the whole request. */
   readonly promptTokens: number;
+  readonly prompts: SdkPrompts;
   readonly models: readonly ListedModel[];
   /** Loads a model on first use. @throws TriadError */
-  load(model: ListedModel): Promise<LanguageModelV4>;
+  load(model: ListedModel): Promise<LoadedModel>;
   /** Turns a recorded answer into a stream. */
   replay(answer: LanguageModelV4GenerateResult): Promise<ReadableStream<LanguageModelV4StreamPart>>;
   /** Called with each answer, also with those of earlier starts. */
@@ -50,16 +57,14 @@ export function recordedModel(
   return {
     specificationVersion: "v4",
     ...about,
-    doGenerate: async (asked) => {
-      const options = withinBudget(asked, ports.promptTokens);
+    doGenerate: async (options) => {
       return answered(options, ports, async (model, given) => {
         const answer = await model.doGenerate(given);
         const spoken = (text: string): string => (isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text));
         return { ...answer, content: answer.content.map((part) => (part.type === "text" ? { ...part, text: spoken(part.text) } : part)) };
       });
     },
-    doStream: async (asked) => {
-      const options = withinBudget(asked, ports.promptTokens);
+    doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
       const answer = answered(options, ports, async (model, given, began) => {
@@ -89,12 +94,15 @@ async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, began
 
 async function answered(options: LanguageModelV4CallOptions, given: RecordedModelPorts, ask: Ask): Promise<Answer> {
   given.checkTools();
-  const answer = (await given.effects.run(callOf(options, given.label), (key) =>
+  const read = given.prompts.read(options, given.promptTokens);
+  const answer = (await given.effects.run(callOf(options, read, given), (key) =>
     firstAnswer(given.models, given, async (model, ports, began) => {
       const headers = { ...options.headers, "idempotency-key": key };
       const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
       const once = async (): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
-        const { request: _request, response, ...said } = await ask(await ports.load(model), { ...options, headers, abortSignal }, began);
+        const { model: sdkModel, loaded } = await ports.load(model);
+        const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
+        const { request: _request, response, ...said } = await ask(sdkModel, { ...options, prompt, headers, abortSignal }, began);
         const { headers: _headers, body: _body, ...about } = response ?? {};
         const { inputTokens, outputTokens } = said.usage;
         const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
@@ -110,11 +118,13 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
 }
 
 /** The parts of a call that identify it. Headers and signals are left out, and tools are represented by their names. */
-function callOf(options: LanguageModelV4CallOptions, label: string): EffectCall {
-  const { prompt, tools, headers: _headers, abortSignal: _signal, includeRawChunks: _raw, ...settings } = options;
+function callOf(options: LanguageModelV4CallOptions, read: ReadPrompt, ports: RecordedModelPorts): EffectCall {
+  const { prompt: _prompt, tools, headers: _headers, abortSignal: _signal, includeRawChunks: _raw, ...settings } = options;
   const names = tools === undefined ? {} : { tools: tools.map(({ name }) => name) };
-  const text = jsonTextOf(prompt);
+  const inputOf = (prompt: unknown): object => ({ model: ports.label, prompt, ...settings, ...names });
+  const call = { name: NAME, sent: () => inputOf(read.fittedAsJson()), onDoubt: "sameKey" } as const;
+  if (ports.identifiesByParts) return { ...call, input: null, parts: [{ value: inputOf(null) }, ...read.parts], messages: read.garbled };
+  const text = jsonTextOf(withinBudget(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;
-  const input = { model: label, prompt: messages, ...settings, ...names };
-  return { name: NAME, input, words: text, messages, onDoubt: "sameKey" };
+  return { ...call, input: inputOf(messages), words: text, messages };
 }

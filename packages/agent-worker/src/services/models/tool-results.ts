@@ -1,7 +1,4 @@
-/**
- * Shortens tool results for the model to fit the prompt's budget. The journal keeps them in full. The outcome depends only
- * on recorded values, so it is the same in every start.
- */
+/** Shortens the tool results of rounds for the model. The journal keeps them in full. */
 import type { Json } from "@triad/protocol";
 import type { ToolRound } from "../model.ts";
 import { shownResults } from "./shown-text.ts";
@@ -13,38 +10,41 @@ type OwnOf = (round: ToolRound, i: number) => Output | undefined;
 const ownVersion: OwnOf = ({ outputs = [] }, i) => (outputs[i] as unknown as Output | null | undefined) ?? undefined;
 const noVersion: OwnOf = () => undefined;
 
-/** @param tokensMax budget for all results together */
+/** With several rounds, the cut moves in each one. round-budget.ts cuts rarely. @param tokensMax budget for all results together */
 export function toldRounds(rounds: readonly ToolRound[], tokensMax: number): readonly ToolRound[] {
   return fitted(rounds, tokensMax, ownVersion);
 }
 
-/** The results by which the log identifies a model call. Stored calls were identified without regard to a tool's own version for the model. */
+/** The results by which levels 0 to 2 identify a model call, without regard to a tool's own version for the model. They must never change. */
 export function identifyingRounds(rounds: readonly ToolRound[], tokensMax: number): readonly ToolRound[] {
   return fitted(rounds, tokensMax, noVersion);
 }
 
 function fitted(rounds: readonly ToolRound[], tokensMax: number, ownOf: OwnOf): readonly ToolRound[] {
   const told = rounds.map((round) => toldIn(round, ownOf));
-  const shown = shownResults(told.flat(), tokensMax);
-  let at = 0;
-  return rounds.map((round, r) => {
-    const results: Json[] = [];
-    const outputs: Json[] = [];
-    for (const [i, result] of round.results.entries()) {
-      const part = shown[at++] as Told;
-      const own = ownOf(round, i);
-      const isWhole = part === told[r]?.[i];
-      results.push(isWhole || own !== undefined ? result : part.text);
-      outputs.push(own === undefined ? null : ((isWhole ? own : withTold(own, part)) as unknown as Json));
-    }
-    return { ...round, results, ...(round.outputs === undefined ? {} : { outputs }) };
-  });
+  const shown = [...shownResults(told.flat(), tokensMax)];
+  return rounds.map((round) => withResults(round, shown.splice(0, round.results.length), ownOf));
 }
 
-/** Every round reads the earlier ones again. */
+/** @param shown for each of `toldIn(round)`: the same object, or what is shown of it */
+export function withResults(round: ToolRound, shown: readonly Told[], ownOf: OwnOf = ownVersion): ToolRound {
+  const told = toldIn(round, ownOf);
+  const results: Json[] = [];
+  const outputs: Json[] = [];
+  for (const [i, result] of round.results.entries()) {
+    const part = shown[i] as Told;
+    const own = ownOf(round, i);
+    const isWhole = part === told[i];
+    results.push(isWhole || own !== undefined ? result : part.text);
+    outputs.push(own === undefined ? null : ((isWhole ? own : withTold(own, part)) as unknown as Json));
+  }
+  return { ...round, results, ...(round.outputs === undefined ? {} : { outputs }) };
+}
+
 const read = new Map([ownVersion, noVersion].map((ownOf) => [ownOf, new WeakMap<ToolRound, readonly Told[]>()]));
 
-function toldIn(round: ToolRound, ownOf: OwnOf): readonly Told[] {
+/** Returns the same objects for the same round. */
+export function toldIn(round: ToolRound, ownOf: OwnOf = ownVersion): readonly Told[] {
   const known = read.get(ownOf)?.get(round);
   if (known !== undefined) return known;
   const told = round.results.map((result, i): Told => {

@@ -102,6 +102,9 @@ function ownPart(stack: string): string {
     .join("\n");
 }
 
+const LOOP_AT_WORK =
+  ". Its model and tools were making progress. If the agent has `instructions` instead of a `step`, the limit holds for each round (docs/agents.md)";
+
 /**
  * @param awaited the model that the step was waiting for. If that took nearly the whole time, another attempt would only pay for the same wait.
  * @param call the effect that had not ended
@@ -110,10 +113,11 @@ export function timeoutFailure(
   timeoutMs: number,
   awaited?: { readonly label: string; readonly isHopeless: boolean },
   call?: string,
+  isLoopAtWork: boolean = false,
 ): StepFailure {
   const of = awaited === undefined ? call && `"${call}"` : `the model ${awaited.label}`;
   const why = of === undefined ? "" : `: it was waiting for ${of}`;
-  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\``;
+  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\`${isLoopAtWork ? LOOP_AT_WORK : ""}`;
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
   return { cause: "timeout", terminal: awaited?.isHopeless === true, error: { code: "TRIAD_STEP_TIMEOUT", message, details } };
 }

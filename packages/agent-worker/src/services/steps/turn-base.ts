@@ -191,6 +191,11 @@ export class TurnBase {
   }
 
   now(): number {
+    this.effects.delivered.timeReads++;
+    return this.stepTime();
+  }
+
+  private stepTime(): number {
     const { movedTo } = this.effects.delivered;
     if (movedTo !== undefined) return Math.max(movedTo, this.firstBegan ?? 0);
     this.firstBegan ??= this.effects.note("turn.now", () => this.begin.atMs);
@@ -198,7 +203,7 @@ export class TurnBase {
   }
 
   lastResultAt(): number {
-    return this.effects.delivered.latestAt ?? this.now();
+    return this.effects.delivered.latestAt ?? this.stepTime();
   }
 
   random(): number {
