@@ -7,7 +7,7 @@ import { utf8Length } from "@triad/protocol";
 const TEXT_LENGTH_MIN = 80;
 /** Lists get shorter together with the texts. */
 const LENGTH_PER_ITEM = 16;
-/** The share of the length that is left after each try. */
+/** The share of the length that is left in the next smaller one. */
 const SHRINK = 0.7;
 
 function shortened(item: unknown, length: number): unknown {
@@ -23,12 +23,21 @@ function shortened(item: unknown, length: number): unknown {
 
 /** @param input plain JSON. The result is longer than `bytesMax` only if the input has very many fields. Then its end is incomplete. */
 export function shortenedPrompt(input: unknown, bytesMax: number): string {
-  let short = textOf(input, Number.POSITIVE_INFINITY, bytesMax);
-  for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK) {
-    if (short.length <= bytesMax && utf8Length(short) <= bytesMax) break;
-    short = textOf(input, length, bytesMax);
+  const fits = (text: string): boolean => text.length <= bytesMax && utf8Length(text) <= bytesMax;
+  const whole = textOf(input, Number.POSITIVE_INFINITY, bytesMax);
+  if (fits(whole)) return whole;
+  const lengths: number[] = [];
+  for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK) lengths.push(length);
+  // A binary search for the greatest length that fits.
+  let best: string | undefined;
+  let last = whole;
+  for (let [low, high] = [0, lengths.length]; low < high; ) {
+    const middle = (low + high) >> 1;
+    last = textOf(input, lengths[middle] as number, bytesMax);
+    if (fits(last)) [best, high] = [last, middle];
+    else low = middle + 1;
   }
-  return short;
+  return best ?? last;
 }
 
 /** Stops as soon as the text is too long, so that a long prompt costs no more than a short one. */

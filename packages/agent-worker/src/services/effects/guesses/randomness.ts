@@ -25,6 +25,8 @@ const ID_BYTES_MAX = 64;
 const drawn = new Map<string | number, number>();
 /** The latest numbers, newest last. */
 const lately: { readonly number: number; readonly before: number }[] = [];
+/** The numbers for writtenSince, newest last. Each is written when it is first needed. */
+const numbers: { readonly number: number; readonly before: number; text?: string }[] = [];
 let count = 0;
 let isWatching = false;
 /** Cache of writtenSince: the digits of the numbers drawn since a certain value. */
@@ -83,8 +85,9 @@ function isScaled(value: number, since: number): boolean {
 
 function writtenSince(since: number): string {
   if (written.since !== since || written.until !== count) {
-    const numbers = [...drawn].filter(([value, before]) => typeof value === "number" && before >= since).slice(-WRITTEN_KEPT);
-    written = { since, until: count, text: numbers.map(([value]) => `${(value as number).toString(36)} ${value}`).join(" ") };
+    const own = numbers.filter(({ number, before }) => before >= since && drawn.has(number));
+    for (const one of own) one.text ??= `${one.number.toString(36)} ${one.number}`;
+    written = { since, until: count, text: own.map(({ text }) => text).join(" ") };
   }
   return written.text;
 }
@@ -95,6 +98,7 @@ function kept<A extends unknown[], R extends string | number>(draw: (...args: A)
 
 function keep<R extends string | number>(value: R): R {
   if (typeof value === "number" && value < 1 && lately.push({ number: value, before: count }) > SCALED_KEPT) lately.shift();
+  if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT) numbers.shift();
   drawn.set(value, count++);
   if (drawn.size > KEPT) drawn.delete(drawn.keys().next().value as string | number);
   return value;
