@@ -40,3 +40,50 @@ describe("countTokens", () => {
     );
   });
 });
+
+/** The estimate as it was released. Where a prompt is cut depends on it, so a waiting step would not find its calls with another one. */
+function released(text: string): number {
+  const pieces = text.match(
+    /[A-Za-z]+|[0-9]+|\p{Script=Han}|\p{Script=Hiragana}|\p{Script=Katakana}|\p{L}+|\n+|[^\S\n]{2,}|[^\s\p{L}0-9]/gu,
+  );
+  const tokensOf = (piece: string): number => {
+    if (/^(?:[0-9]+|[A-Z]{4,})$/.test(piece)) return Math.ceil(piece.length / 3);
+    if (/^[A-Za-z]/.test(piece)) return piece.length <= 10 ? 1 : Math.ceil(piece.length / 5);
+    return piece.charCodeAt(0) > 127 ? Math.ceil(piece.length / 2) : 1;
+  };
+  return (pieces ?? []).reduce((sum, piece) => sum + tokensOf(piece), 0);
+}
+
+test("counts as the releases did", () => {
+  const parts = [
+    "a",
+    "Z",
+    "ABC",
+    "longword",
+    "7",
+    " ",
+    "\t",
+    "\r",
+    "\n",
+    "\u00a0",
+    "\ufeff",
+    "é",
+    "ж",
+    "漢",
+    "か",
+    "😀",
+    "\ud83d",
+    ".",
+    "\0",
+    "\u0085",
+  ];
+  const text = fc.string({
+    unit: fc.oneof(fc.constantFrom(...parts), fc.string({ unit: "binary", maxLength: 1 })),
+    maxLength: 40,
+    size: "max",
+  });
+  fc.assert(
+    fc.property(text, (given) => countTokens(given) === released(given)),
+    { seed: 43, numRuns: 5_000 },
+  );
+});

@@ -9,7 +9,6 @@
 import { CLUSTER_VOICE, type Dispatch, type Json, REFUSED } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { beginningWithin, countTokens, fits } from "../../core/index.ts";
-import { messagesOf } from "../models/round-messages.ts";
 import { type Output, toldOf } from "../models/told-output.ts";
 import type { Entry, History, Round } from "./history.ts";
 
@@ -84,7 +83,7 @@ function messagesOfEntry(
 ): readonly ModelMessage[] {
   const { type, by, text, step, round } = entry;
   if (round !== undefined) {
-    if (isOwn(entry, reader)) return messagesOf(round);
+    if (isOwn(entry, reader)) return entry.messages ?? [];
     // An answer that was asked for again, or one that the next event has too.
     return round.calls.length === 0 ? [] : [note(cut(callsOf(by, round)))];
   }

@@ -62,12 +62,24 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
     const messages = messagesIn(older === 0 ? [opening, ...parts] : [opening, ...parts.slice(0, older), { messages: [note(SUM_UP)] }]);
     const toolsOver = specs.length > 0 && (older > 0 || isLast);
     const asked = { system, messages: messages as unknown as Json[], ...settings, ...(toolsOver ? { toolsOver } : {}) };
-    const key = hash("sha256", JSON.stringify([asked, described.map(({ digest }) => digest)]), "hex");
+    const key = hash(
+      "sha256",
+      JSON.stringify([{ ...asked, messages: messages.map(digestOf) }, described.map(({ digest }) => digest)]),
+      "hex",
+    );
     const request = { ...asked, key, prompt: dispatch.input, ...(specs.length === 0 ? {} : { tools: specs }) };
     if (older > 0) return { request, plan: { request: key, summaryUpTo: (parts[older] as Part).seq } };
     const plan: Plan = { request: key, ...(isLast ? { isLast } : {}), ...(isLast || misfits >= MISFITS_MAX ? { mustFit: true } : {}) };
     return { request: schema === undefined ? request : { ...request, schema, ...(isAskedAgain ? { isAskedAgain } : {}) }, plan };
   };
+}
+
+const digests = new WeakMap<object, string>();
+
+function digestOf(message: object): string {
+  const digest = digests.get(message) ?? hash("sha256", JSON.stringify(message), "base64");
+  digests.set(message, digest);
+  return digest;
 }
 
 /** How many of the oldest parts the next summary covers. An agent with a small window needs several summaries for what a larger one has left. */

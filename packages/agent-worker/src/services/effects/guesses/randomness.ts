@@ -7,7 +7,7 @@
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 
-/** Number of values to remember: more than a step draws before it passes one to an effect. */
+/** The least number of values to remember: more than a step draws before it passes one to an effect. */
 const KEPT = 4096;
 /** Numbers whose digits are searched for in texts. `Math.random().toString(36).slice(2)` is a common way to make an id. */
 const WRITTEN_KEPT = 256;
@@ -100,6 +100,7 @@ function keep<R extends string | number>(value: R): R {
   if (typeof value === "number" && value < 1 && lately.push({ number: value, before: count }) > SCALED_KEPT) lately.shift();
   if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT) numbers.shift();
   drawn.set(value, count++);
-  if (drawn.size > KEPT) drawn.delete(drawn.keys().next().value as string | number);
+  // Many go at once, because finding a map's first key takes longer after each deletion.
+  if (drawn.size >= 2 * KEPT) for (const old of [...drawn.keys()].slice(0, KEPT)) drawn.delete(old);
   return value;
 }
