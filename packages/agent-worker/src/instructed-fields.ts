@@ -169,12 +169,17 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
 }
 
 /** Mistakes that the schema can't see. */
-export function instructedProblems(team: TeamFields & { readonly agents: readonly Checked[] }): readonly string[] {
+export function instructedProblems(
+  team: TeamFields & { readonly agents: readonly Checked[]; readonly routing?: { readonly fallback?: string } },
+): readonly string[] {
   const byName = new Map(team.agents.map((agent) => [agent.name, agent]));
   const entry = team.entry === undefined ? undefined : byName.get(team.entry);
   return [
     ...(team.entry !== undefined && entry === undefined ? [`entry: the team has no agent "${team.entry}"`] : []),
     ...(entry?.internal === true ? [`entry: "${entry.name}" is internal, so no message may go to it`] : []),
+    ...(byName.get(team.routing?.fallback ?? "")?.internal === true
+      ? ["routing.fallback: it is internal, so no message may go to it"]
+      : []),
     ...(team.agents.every(({ internal }) => internal === true) ? ["agents: all are internal, so none could get a message"] : []),
     ...team.agents.flatMap((agent) => agentProblems(agent, byName).map((problem) => `agent "${agent.name}"${problem}`)),
   ];

@@ -11,6 +11,7 @@ const tool = defineTool({ description: "", inputSchema: z.object({}), execute: (
 test.each<[Partial<TeamConfig>, object, string]>([
   [{ entry: "nobody" }, {}, 'entry: the team has no agent "nobody"'],
   [{ entry: "seats" }, { internal: true }, '"seats" is internal'],
+  [{ routing: { fallback: "seats" } }, { internal: true }, "routing.fallback: it is internal"],
   [{}, { handoffs: ["nobody"] }, 'agent "seats", handoffs: the team has no agent "nobody"'],
   [{}, { handoffs: ["seats"] }, "can't hand off to itself"],
   [{}, { calls: ["triage", "triage"] }, '"triage" is listed twice'],
