@@ -256,7 +256,9 @@ test("triad/testing loads nothing of the network or the disk of a cluster", () =
     import { registerHooks } from "node:module";
     registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) });
     await import(${JSON.stringify(new URL("../../triad/src/testing.ts", import.meta.url))});`;
-  const names = execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).split("\n");
+  // The suite's option would load bundles in place of the source.
+  const env = { ...process.env, NODE_OPTIONS: "" };
+  const names = execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8", env }).split("\n");
   expect(names).toContain("@triad/coordinator/memory");
   expect(names.filter((name) => /^(?:@nats-io|lmdb|fastify|@fastify|piscina|ai$)/.test(name))).toEqual([]);
 });

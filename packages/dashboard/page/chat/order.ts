@@ -64,11 +64,9 @@ export function orderBefore(events: readonly TranscriptEvent[], task: string, st
   return {
     ...{ to: agent, skills: "" },
     facts: [...facts].flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`])).join("\n"),
-    observations: said
-      .slice(-limits.OBSERVATIONS_MAX)
-      .map(({ type, by, text }) => ({
-        by,
-        text: (type === "round" ? roundLine(roundWords(text)) : text).slice(0, OBSERVATION_LENGTH).replace(/[\uD800-\uDBFF]$/, ""),
-      })),
+    observations: said.slice(-limits.OBSERVATIONS_MAX).map(({ type, by, text }) => ({
+      by,
+      text: (type === "round" ? roundLine(roundWords(text)) : text).slice(0, OBSERVATION_LENGTH).replace(/[\uD800-\uDBFF]$/, ""),
+    })),
   };
 }

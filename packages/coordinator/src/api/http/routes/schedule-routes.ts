@@ -41,18 +41,16 @@ export function registerScheduleRoutes(server: FastifyInstance, commands: Comman
     handler: async (request, reply) => {
       refuseKeyWithoutId(request, request.body.id);
       const { task, ...times } = request.body;
-      return reply
-        .code(201)
-        .send(
-          await commands.addSchedule(
-            {
-              ...times,
-              ...(times.id === undefined ? {} : { id: idOf(request.caller, times.id) }),
-              task: toSubmitRequest(inSpaceOf(request.caller, task)),
-            },
-            request.caller,
-          ),
-        );
+      return reply.code(201).send(
+        await commands.addSchedule(
+          {
+            ...times,
+            ...(times.id === undefined ? {} : { id: idOf(request.caller, times.id) }),
+            task: toSubmitRequest(inSpaceOf(request.caller, task)),
+          },
+          request.caller,
+        ),
+      );
     },
   });
 
