@@ -9,6 +9,7 @@ import * as access from "../../packages/coordinator/src/api/http/shapes/access.t
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
 import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
 import * as requests from "../../packages/coordinator/src/api/http/shapes/requests.ts";
+import { taskFilter } from "../../packages/coordinator/src/api/http/shapes/task-filter.ts";
 import * as tasks from "../../packages/coordinator/src/api/http/shapes/tasks.ts";
 import * as team from "../../packages/coordinator/src/api/http/shapes/team.ts";
 
@@ -41,7 +42,7 @@ interface Definition {
 }
 const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as Definition;
 
-const schemas = Object.entries({ ...access, ...tasks, ...team, ...observer, ...reports, ...requests } as Readonly<
+const schemas = Object.entries({ ...access, ...tasks, ...team, ...observer, ...reports, ...requests, taskFilter } as Readonly<
   Record<string, z.ZodType>
 >)
   .filter(([name]) => !name.endsWith("Schema"))

@@ -37,6 +37,8 @@ const statusIs = (task: string, status: string) => eventually(`it is ${status}`,
 describe("a question of an agent", () => {
   it("is shown with its text, can be answered on the command line, and names who answered", async () => {
     const task = await submit("order 18", "approving");
+    const held = await cluster.ask("GET", `/v1/tasks/${task.id}?wait=60s&until=question`);
+    expect(held.json).toMatchObject({ status: "waiting", waitingFor: [{ question: "Refund order 18?" }] });
     const asked = await new Promise<TaskEvent>((resolve) => {
       void (async () => {
         for await (const event of task.events()) if (event.event === "waiting") return resolve(event);

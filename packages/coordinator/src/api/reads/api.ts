@@ -2,7 +2,7 @@
 import type { Requirements } from "@triad/protocol";
 import type { z } from "zod";
 import type { questionFilter, usageFilter } from "../http/shapes/reports.ts";
-import type { taskFilter } from "../http/shapes/requests.ts";
+import type { taskFilter } from "../http/shapes/task-filter.ts";
 
 export type TaskListQuery = z.output<typeof taskFilter>;
 export type QuestionQuery = z.output<typeof questionFilter>;

@@ -1,7 +1,7 @@
 /** `ListTasks` of A2A 1.0, from the cluster's own list. */
 import { z } from "zod";
 import { idOf } from "../../api/http/access-check.ts";
-import { taskFilter } from "../../api/http/shapes/requests.ts";
+import { taskFilter } from "../../api/http/shapes/task-filter.ts";
 import { openQuestions } from "../parts/questions.ts";
 import { readParams } from "../session/json-rpc.ts";
 import type { Session, Standing } from "../session/session.ts";

@@ -23,7 +23,8 @@ import {
   taskListView,
   timelineView,
 } from "../shapes/observer.ts";
-import { effectParamsSchema, idParamsSchema, taskFilter } from "../shapes/requests.ts";
+import { effectParamsSchema, idParamsSchema } from "../shapes/requests.ts";
+import { taskFilter } from "../shapes/task-filter.ts";
 import { taskId } from "./task-routes.ts";
 
 export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, observer: ObserverApi, large: LargeAnswers): void {

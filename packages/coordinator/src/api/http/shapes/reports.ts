@@ -3,7 +3,8 @@ import { HISTORY_KINDS, isId, limits } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE } from "../request-rules.ts";
 import { labels, optional, time, whole } from "./parts.ts";
-import { retryBodySchema, taskFilter } from "./requests.ts";
+import { retryBodySchema } from "./requests.ts";
+import { taskFilter } from "./task-filter.ts";
 import { taskError, taskStatus, usage, waitingView } from "./tasks.ts";
 
 const count = (most: number) =>

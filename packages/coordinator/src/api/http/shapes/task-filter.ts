@@ -1,0 +1,61 @@
+/** The query of the list of tasks. */
+import { isToken, limits, REFUSALS, TASK_STATUSES, type TaskStatus } from "@triad/protocol";
+import { z } from "zod";
+import { tokenRule } from "../request-rules.ts";
+import { labelsSchema } from "./requests.ts";
+
+/** Rows per page. */
+const PAGE_MAX = 200;
+const PAGE_DEFAULT = 50;
+/** Length of the search text. */
+const SEARCH_LENGTH_MAX = 200;
+/** The longest cursor: the part of the list, a time and an id. */
+const CURSOR_LENGTH_MAX = 160;
+
+const statusList = z
+  .string()
+  .meta({
+    pattern: `^(?:${TASK_STATUSES.join("|")})(?:,(?:${TASK_STATUSES.join("|")}))*$`,
+    description: `One or more of ${TASK_STATUSES.join(", ")}, separated by commas. \`running\` also finds queued tasks.`,
+  })
+  .transform((text, context): readonly TaskStatus[] => {
+    const words = text.split(",");
+    const unknown = words.find((word) => !(TASK_STATUSES as readonly string[]).includes(word));
+    if (unknown === undefined) return words as TaskStatus[];
+    context.addIssue(`"${unknown.slice(0, 40)}" is not a status; use ${TASK_STATUSES.join(", ")}`);
+    return z.NEVER;
+  });
+const moment = z
+  .string()
+  .refine((text) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text)), "must be a time such as 2026-01-31T12:00:00Z")
+  .meta({ pattern: "^\\d{4}-\\d\\d-\\d\\d" })
+  .transform((text) => Date.parse(text));
+const pageLength = z
+  .string()
+  .regex(/^[1-9]\d{0,2}$/, `must be a whole number from 1 to ${PAGE_MAX}`)
+  .transform(Number)
+  .refine((value) => value <= PAGE_MAX, `must be at most ${PAGE_MAX}`)
+  .default(PAGE_DEFAULT)
+  .describe(`Rows per page, at most ${PAGE_MAX}.`);
+
+/** GET /v1/tasks. Each field narrows the list. */
+export const taskFilter = z.strictObject({
+  status: z.exactOptional(statusList),
+  agent: z
+    .exactOptional(z.string().refine(isToken, "is not a valid agent name").meta(tokenRule(limits.NAME_LENGTH_MAX)))
+    .describe("Name of the task's first or last agent."),
+  q: z
+    .exactOptional(z.string().max(SEARCH_LENGTH_MAX))
+    .describe(
+      "Words in the input, the answer, the error, the user, open questions or the latest facts, or a part of an id. Case and accents do not count.",
+    ),
+  refusal: z
+    .exactOptional(z.enum([...REFUSALS, "any"]))
+    .describe("A guardrail refused the message (`input`), the answer (`output`), or either (`any`)."),
+  from: z.exactOptional(moment).describe("Opened at this time or later, ISO 8601."),
+  to: z.exactOptional(moment).describe("Opened at this time or earlier, ISO 8601."),
+  ...labelsSchema.shape,
+  space: z.exactOptional(z.string().max(limits.SPACE_LENGTH_MAX)).describe("Only what is in this space."),
+  limit: pageLength,
+  after: z.exactOptional(z.string().max(CURSOR_LENGTH_MAX)).describe("Value of `next` from the previous page."),
+});
