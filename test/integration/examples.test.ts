@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { Script } from "node:vm";
 import { commandOf, freePorts, marked, markedEnvironment, strike } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
@@ -176,7 +177,10 @@ function runClients(page: string): string {
 
 describe("the examples in the documentation", () => {
   it("all have a known language, and every command runs or is listed with a reason", () => {
-    const strange = blocks.filter(({ language }) => !SHELL.has(language) && !SOURCE.has(language) && !NO_EXAMPLE.has(language));
+    // A block in JavaScript is a few lines of a step, so only its syntax can be checked.
+    for (const { page, line, text } of blocks.filter(({ language }) => language === "js"))
+      expect(() => new Script(`async () => {${text}\n}`), `${page}:${line}`).not.toThrow();
+    const strange = blocks.filter(({ language }) => ![...SHELL, ...SOURCE, ...NO_EXAMPLE, "js"].includes(language));
     expect(strange.map(({ page, line, language }) => `${page}:${line} ${language}`)).toEqual([]);
     expect(blocks.filter(({ language }) => SOURCE.has(language)).length).toBeGreaterThan(0);
     const unseen = blocks
