@@ -29,6 +29,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(import.meta.dirname, ".dev-"));
   team = join(folder, "team.ts");
   compiled = mkdtempSync(join(tmpdir(), "triad-compiled-"));
+  writeFileSync(join(folder, ".env"), "COMMA=,\nTRIAD_API_TOKEN=not-for-a-trial\n");
   write("Hello");
 });
 afterAll(() => {
@@ -36,12 +37,12 @@ afterAll(() => {
   for (const path of [folder, compiled]) rmSync(path, { recursive: true, force: true });
 });
 
-/** The greeting has its own file in another folder, because the team must be reloaded for that too. */
+/** The greeting has its own file in another folder, because the team must be reloaded for that too. The comma after it comes from `.env`. */
 function write(greeting: string): void {
   mkdirSync(join(folder, "words"), { recursive: true });
   writeFileSync(join(folder, "words", "greeting.ts"), `export const greeting = "${greeting}";\n`);
   if (existsSync(team)) return;
-  const agent = `{ name: "hello", prompt: { template: "x", version: 1 }, step: (turn) => turn.finish({ output: greeting + ", " + turn.input }) }`;
+  const agent = `{ name: "hello", prompt: { template: "x", version: 1 }, step: (turn) => turn.finish({ output: greeting + process.env.COMMA + " " + turn.input }) }`;
   const walk = `async (turn) => (await new Promise((go) => setTimeout(go, 20)), turn.step < ${HOPS} ? turn.handoff({ to: "walker", facts: { steps: turn.step } }) : turn.finish({ output: "after " + turn.facts.steps }))`;
   const walker = `{ name: "walker", prompt: { template: "x", version: 1 }, capabilities: { walking: 1 }, step: ${walk} }`;
   writeFileSync(

@@ -1,0 +1,37 @@
+/** Reads `.env` for `triad dev`. The file holds the team's variables, such as the keys of models. It never changes how Triad itself runs. */
+import { readFileSync, statSync } from "node:fs";
+import { parseEnv } from "node:util";
+import { messageOf } from "@triad/protocol/words";
+import { utf8Of } from "./run/text-bytes.ts";
+
+/** Settings of Triad and of Node. A project's `.env` often has those of production, which a trial must not use. */
+const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
+const NAME = /^[A-Za-z_][\w.-]*$/;
+
+/**
+ * Adds the file's variables to `env`, and returns what to tell the user. That never includes a value. A file that can't be read is reported and left out,
+ * because it may belong to another program.
+ */
+export function loadEnvFile(file: string, env: Record<string, string | undefined>): readonly string[] {
+  let variables: Readonly<Record<string, string | undefined>>;
+  try {
+    const found = statSync(file, { throwIfNoEntry: false });
+    // Python's virtual environments are often folders of this name.
+    if (found === undefined || found.isDirectory()) return [];
+    if (!found.isFile()) return [`${file} is not read: it is not a regular file`];
+    variables = parseEnv(new TextDecoder().decode(utf8Of(file, readFileSync(file))));
+  } catch (error) {
+    return [`${file} is not read: ${messageOf(error)}`];
+  }
+  const names = Object.keys(variables).filter((name) => NAME.test(name));
+  const settings = names.filter((name) => SETTING.test(name));
+  const present = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
+  const taken = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
+  for (const name of taken) env[name] = variables[name];
+  return [
+    `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
+    ...(present.length > 0 ? [`the environment wins over ${file}: ${present.join(", ")}`] : []),
+    ...(settings.length > 0 ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`] : []),
+    ...(names.length < Object.keys(variables).length ? [`${file} has lines that are left out; write each as NAME=value`] : []),
+  ];
+}

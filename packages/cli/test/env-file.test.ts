@@ -1,0 +1,48 @@
+/** Tests how `.env` is read. dev.test.ts checks that the variables reach an agent. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { loadEnvFile } from "../src/env-file.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
+const file = join(folder, ".env");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function load(content: string | Buffer, env: Record<string, string> = {}): { env: Record<string, string>; said: string } {
+  writeFileSync(file, content);
+  return { env, said: loadEnvFile(file, env).join("\n").replaceAll(file, ".env") };
+}
+
+it("takes the keys of models, but no setting, and lets the environment win", () => {
+  const { env, said } = load("TRIAD_MODEL_API_KEY=secret\nSHOP=file\nTRIAD_API_TOKEN=secret\nOTEL_SERVICE_NAME=x\n", { SHOP: "shell" });
+  expect(env).toEqual({ TRIAD_MODEL_API_KEY: "secret", SHOP: "shell" });
+  expect(said.split("\n")).toEqual([
+    "read .env: TRIAD_MODEL_API_KEY",
+    "the environment wins over .env: SHOP",
+    "settings are not taken from .env; set them in the environment: OTEL_SERVICE_NAME, TRIAD_API_TOKEN",
+  ]);
+});
+
+it.each([
+  ["a byte-order mark and Windows line ends", "\ufeffA=1\r\nB=two words\r\n"],
+  ["UTF-16, as PowerShell writes it", Buffer.from("\ufeffA=1\r\nB=two words\r\n", "utf16le")],
+  ["export, quotes, blanks and comments", '# keys\n\nexport A = 1 # one\nB="two words"'],
+])("reads a file with %s", (_name, content) => {
+  expect(load(content).env).toEqual({ A: "1", B: "two words" });
+});
+
+it("says what it can't read, without the values", () => {
+  expect(load(Buffer.from("A=1\nB=caf\xe9\n", "latin1"))).toEqual({
+    env: {},
+    said: expect.stringMatching(/not read: .*line 2: is not UTF-8/),
+  });
+  expect(load("set A=secret\nB=2\n")).toEqual({
+    env: { B: "2" },
+    said: "read .env: B\n.env has lines that are left out; write each as NAME=value",
+  });
+});
+
+it("says nothing if there is no such file, or a folder of that name", () => {
+  expect([loadEnvFile(join(folder, "none"), {}), loadEnvFile(folder, {})]).toEqual([[], []]);
+});
