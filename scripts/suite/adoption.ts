@@ -16,8 +16,8 @@ import type { Counts, Part } from "./part.ts";
 const READY_MS_MAX = 60_000;
 /** npm builds Triad in its own clone. */
 const INSTALL_MS_MAX = 600_000;
-const WANTED = "a book about bees";
-const ANSWER = `Take ${WANTED} with you`;
+const WANTED = "Where is order 8?";
+const ANSWER = "Order 8 is a lamp";
 
 /** The files of the app. The page is served from another port than the API that it uses. */
 const APP: Readonly<Record<string, string>> = {
@@ -30,7 +30,7 @@ export default function Page() {
   const [answer, setAnswer] = useState("");
   const ask = async () => {
     const client = await TriadClient.connect({ url: process.env.NEXT_PUBLIC_TRIAD });
-    const task = await client.submit({ input: "${WANTED}", requires: { find: 1 } });
+    const task = await client.submit({ input: "${WANTED}" });
     setAnswer((await task.result()).output);
   };
   return <main><button onClick={ask}>Ask</button><output>{answer}</output></main>;
@@ -38,7 +38,7 @@ export default function Page() {
   "app/ask/route.js": `import { startTriad } from "triad";
 export async function GET() {
   const triad = await (globalThis.triad ??= startTriad({ team: "team.ts", folder: ".triad-next" }));
-  const task = await triad.submit({ input: "${WANTED}", requires: { find: 1 } });
+  const task = await triad.submit({ input: "${WANTED}" });
   return new Response((await task.result()).output);
 }
 export const dynamic = "force-dynamic";`,
@@ -113,7 +113,7 @@ async function adopt(root: string, outside: OutsideProject): Promise<Counts> {
       assert(/^git\+file:.*#[0-9a-f]{40}$/.test(dependencies["triad"] ?? ""), JSON.stringify(dependencies));
     }));
   if (isThere) {
-    cpSync(join(made, "team.ts"), join(project, "team.ts"));
+    for (const file of ["team.ts", "simulated-model.ts"]) cpSync(join(made, file), join(project, file));
     for (const [name, text] of Object.entries(APP)) {
       mkdirSync(dirname(join(project, name)), { recursive: true });
       writeFileSync(join(project, name), text);

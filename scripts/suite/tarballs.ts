@@ -71,11 +71,21 @@ console.log(JSON.stringify({ output, agents: steps?.map(({ agent }) => agent), l
 /** The default folder in which `triad` looks for a cluster. */
 const KEPT = ".triad";
 
+/** A refund with the team that `triad init` wrote, and its simulated model. */
+const REFUND = `
+import { startTriad } from "triad";
+const triad = await startTriad({ team: "team.ts", folder: ".triad-shop" });
+const task = await triad.submit({ input: "I want a refund for order 7." });
+for await (const { event } of task.events()) if (event === "waiting") await triad.client.answer(task.id, "yes");
+console.log((await task.result()).output);
+await triad.close();
+`;
+
 /** A server that runs Triad inside it. */
 const SERVER = `
 import Fastify from "fastify";
 import { startTriad } from "triad";
-const triad = await startTriad({ team: "team.ts", folder: "${KEPT}" });
+const triad = await startTriad({ team: "library.ts", folder: "${KEPT}" });
 const server = Fastify();
 server.addHook("onClose", () => triad.close());
 server.get("/books/:about", async (request) => {
@@ -89,13 +99,18 @@ await server.close();
 /** Checks that need no cluster. */
 async function checkProject(outside: OutsideProject, project: string, checks: Checks): Promise<void> {
   const run = (command: string, args: readonly string[]): Promise<Ran> => outside.run(command, args, project);
-  await checks.check("npm test: the steps of the team, without a cluster", async () => {
+  await checks.check("npm test: conversations with the team, without a cluster", async () => {
     const ran = await run("npm", ["test"]);
     assert(ran.code === 0 && /# pass 2|pass 2/.test(ran.out), "npm test", ran);
   });
   await checks.check("npm run types", async () => {
     const ran = await run("npm", ["run", "types"]);
     assert(ran.code === 0, "npm run types", ran);
+  });
+  await checks.check("the project's team pays a refund after an approval", async () => {
+    writeFileSync(join(project, "refund.ts"), REFUND);
+    const ran = await run(process.execPath, ["refund.ts"]);
+    assert(ran.code === 0 && ran.out.includes("We have paid back 40 euros"), "refund.ts", ran);
   });
   await checks.check("triad test fails if there is no test", async () => {
     mkdirSync(outside.path("untested"));
@@ -222,7 +237,7 @@ async function useCluster(outside: OutsideProject, project: string, { http, nats
   });
   await checks.check("a worker with a lone team file, far from any node_modules, joins", async () => {
     mkdirSync(outside.path("lone"));
-    cpSync(join(project, "team.ts"), outside.path("lone", "team.ts"));
+    cpSync(join(project, "library.ts"), outside.path("lone", "team.ts"));
     const stop = outside.start(
       command,
       ["worker", "--id", "lone", "--nats", nats, "--team", outside.path("lone", "team.ts")],
@@ -299,11 +314,12 @@ async function withProject(root: string, use: (installed: Installed) => Promise<
 
 async function useProject({ root, outside, project, tarballs, checks }: Installed): Promise<void> {
   await checkProject(outside, project, checks);
+  cpSync(join(import.meta.dirname, "teams", "library.ts"), join(project, "library.ts"));
   const task = await checkServer(outside, project, checks);
   await checkCluster(
     outside,
     project,
-    "./team.ts",
+    "./library.ts",
     checks,
     async (up) => {
       await checks.check("the cluster has the data that startTriad kept", async () => {

@@ -1,21 +1,28 @@
-/** Tests the team's steps one at a time, without a cluster. */
+/** Tests whole conversations. The model's answers are scripted, so the tests need no key and no server. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runStep } from "triad/testing";
+import { testConversation } from "triad/testing";
 import team from "./team.ts";
 
-test("the finder stores the book as a fact, and hands off to an agent that lends", async () => {
-  const step = await runStep(team, "finder", { input: "a book about bees" });
-  assert.equal(step.outcome, "handoff");
-  assert.deepEqual(step.requires, { lend: 1 });
-  assert.equal(step.facts["book"], "a book about bees");
+const call = (name: string, input = {}) => ({ calls: [{ name, input }] });
+const untilApproval = [call("findOrder", { order: 7 }), call("transfer_to_refunds"), call("refund", { order: 7 })];
+
+test("a refund is paid after a person has approved it", async () => {
+  const chat = testConversation(team, { model: [...untilApproval, "You have your money back."] });
+  const asked = await chat.say("I want a refund for order 7.");
+  assert.equal(asked.status, "waiting");
+  assert.deepEqual(asked.agents, ["orders", "refunds"]);
+
+  const reply = await chat.answer("yes");
+  assert.equal(reply.status, "completed");
+  assert.equal(reply.toolCalls.at(-1)?.result, "We have paid back 40 euros for order 7.");
+  assert.ok("refund of order 7" in chat.facts);
 });
 
-test("the lender lends the book, and stamps it only once", async () => {
-  const given = { input: "a book about bees", facts: { book: "On Bees" }, effects: { stamp: () => "Monday" } };
-  const step = await runStep(team, "lender", given);
-  assert.equal(step.output, "Take On Bees with you; back by Monday.");
-  // Repeats the step as after the loss of a worker: the stored stamp is returned, and `stamp` is not called again.
-  const again = await runStep(team, "lender", { ...given, effects: { stamp: () => "Tuesday" }, after: step });
-  assert.equal(again.output, step.output);
+test("nothing is paid if the person says no", async () => {
+  const chat = testConversation(team, { model: [...untilApproval, "I am sorry."] });
+  await chat.say("I want a refund for order 7.");
+  const reply = await chat.answer("no");
+  assert.equal(reply.status, "completed");
+  assert.deepEqual(chat.facts, {});
 });

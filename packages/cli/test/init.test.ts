@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { testConversation } from "triad/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { runInit } from "../src/commands/init.ts";
@@ -11,9 +12,11 @@ import { packageManagerOf } from "../src/init/package-manager.ts";
 import { originOf } from "../src/init/packages-origin.ts";
 import { packageName, publishedPackage } from "../src/init/project-files.ts";
 import { packageVersion } from "../src/version.ts";
+import shop from "../template/team.ts";
 
 const ROOT = resolve(import.meta.dirname, "..", "..", "..");
-const FILES = [".gitignore", "README.md", "package.json", "team.test.ts", "team.ts", "tsconfig.json"];
+const FILES = [".gitignore", "README.md", "package.json", "simulated-model.ts", "team.test.ts", "team.ts", "tsconfig.json"];
+const { ai, zod } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).dependencies;
 
 let folder = "";
 beforeAll(() => {
@@ -60,7 +63,8 @@ describe("triad init", () => {
     expect(next).toEqual([...wanted, "npm install", "npm test", "npx triad dev team.ts"]);
     expect(readdirSync(join(folder, "My Library")).sort()).toEqual(FILES);
     expect(manifestOf("My Library")).toMatchObject({ name: "my-library", type: "module" });
-    expect(manifestOf("My Library").dependencies).toEqual({ triad: `file:triad-packages/triad-${packageVersion()}.tgz` });
+    expect(manifestOf("My Library").dependencies).toEqual({ triad: `file:triad-packages/triad-${packageVersion()}.tgz`, ai, zod });
+    expect(readFileSync(join(folder, "My Library", ".gitignore"), "utf8")).toMatch(/^\.env$/m);
     expect(readFileSync(join(folder, "My Library", "README.md"), "utf8")).toMatch(/^# my-library\n/);
   });
 
@@ -140,7 +144,7 @@ describe("triad init", () => {
     expect(await refusal("from", "tarballs")).toMatch(/has no triad-.*\.tgz; to create it, run in a checkout: scripts\/pnpm .* pack /);
     pack("triad-1.2.3.tgz");
     expect((await init("from", "tarballs")).code).toBe(EXIT.done);
-    expect(manifestOf("from").dependencies).toEqual({ triad: "file:../tarballs/triad-1.2.3.tgz" });
+    expect(manifestOf("from").dependencies).toEqual({ triad: "file:../tarballs/triad-1.2.3.tgz", ai, zod });
     // An existing project can install the tarball itself.
     expect(await refusal("from", "tarballs")).toMatch(
       /does not overwrite; choose another folder, .*: npm install '.*tarballs'\/triad-.*\.tgz$/,
@@ -157,6 +161,17 @@ describe("triad init", () => {
   it("writes a test that passes", () => {
     const ran = spawnSync(process.execPath, ["--test", join(ROOT, "packages", "cli", "template", "team.test.ts")], { encoding: "utf8" });
     expect(ran.status, `${ran.stdout}${ran.stderr}`).toBe(0);
+  });
+
+  it("writes a team whose simulated model hands off, and waits for an approval", async () => {
+    const chat = testConversation(shop, {});
+    expect((await chat.say("Hello")).output).toMatch(/^I am a simulated model/);
+    expect((await chat.say("Refund order 99.")).output).toBe("I can't find order 99.");
+    expect(await chat.say("I want a refund for order 7.")).toMatchObject({ status: "waiting", agents: ["orders", "refunds"] });
+    expect((await chat.answer("no")).output).toBe("I am sorry, we can't refund this order.");
+    await chat.say("Please refund order 7.");
+    expect((await chat.answer("yes")).output).toBe("We have paid back 40 euros for order 7.");
+    expect(await chat.say("Where is order 8?")).toMatchObject({ agent: "orders", output: expect.stringContaining("on its way") });
   });
 
   it("requires the same versions of TypeScript and Node's types as the checkout", () => {

@@ -8,8 +8,10 @@ import { packageVersion } from "../version.ts";
 export const PACKAGE_FOLDER: string = resolve(import.meta.dirname, "..", "..");
 /** npm leaves .gitignore files out of packages, so the template has another name for it. */
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
-/** This single package contains everything that a project needs. */
+/** This single package contains all of Triad. */
 const PACKAGE = "triad";
+/** The template imports these. With the versions that Triad itself has, they are installed only once. */
+const LIBRARIES = { ai: "7.0.173", zod: "4.6.7" };
 const TYPES = { "@types/node": "^26.0.0", typescript: "^7.0.0" };
 /** The file name that `pnpm pack` gives the package. */
 const TARBALL = /^triad-(\d+\.\d+\.\d+\S*)\.tgz$/;
@@ -33,7 +35,7 @@ function manifestOf(name: string, triad: string): string {
     private: true,
     type: "module",
     scripts: { dev: "triad dev team.ts", test: "triad test", types: "tsc" },
-    dependencies: { [PACKAGE]: triad },
+    dependencies: { [PACKAGE]: triad, ...LIBRARIES },
     devDependencies: TYPES,
   };
   return `${JSON.stringify(manifest, undefined, 2)}\n`;
