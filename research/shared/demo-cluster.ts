@@ -12,7 +12,7 @@ import { startTriad, type Triad } from "triad";
 
 const run = promisify(execFile);
 const root: string = join(import.meta.dirname, "..", "..");
-const CLI: string = join(root, "packages", "cli", "src", "main.ts");
+export const CLI: string = join(root, "packages", "cli", "src", "main.ts");
 const UP_TIMEOUT_MS = 180_000;
 const PORTS = { from: 21_000, to: 31_000 };
 
@@ -38,7 +38,7 @@ const isFree = (port: number): Promise<boolean> =>
   });
 
 /** Finds three consecutive free ports below the kernel's range for outgoing connections. */
-async function freeBase(): Promise<number> {
+export async function freeBase(): Promise<number> {
   const start = PORTS.from + Math.floor(Math.random() * 5_000);
   for (let base = start; base < PORTS.to; base += 11) {
     const free = await Promise.all([0, 1, 2].map((i) => isFree(base + i)));
@@ -47,7 +47,10 @@ async function freeBase(): Promise<number> {
   throw new Error("no three free ports in a row on loopback");
 }
 
-const hasNats = (): boolean =>
+/** @param team the name of its folder in `teams/` */
+export const teamFile = (team: string): string => join(root, "teams", team, "team.ts");
+
+export const hasNats = (): boolean =>
   (process.env["TRIAD_NATS_URL"] ?? "") !== "" ||
   (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "nats-server")));
 
@@ -79,7 +82,7 @@ export class DemoCluster {
     process.stderr.write("starting 3 coordinators, 2 workers and nats-server\n");
     const base = await freeBase();
     const dataDir = join(folder, "data");
-    const args = ["up", "--team", join(root, "teams", team, "team.ts"), "--coordinators", "3", "--workers", "2"];
+    const args = ["up", "--team", teamFile(team), "--coordinators", "3", "--workers", "2"];
     const more = ["--http", String(base), "--data-dir", dataDir, "--detach", "--json"];
     const { stdout } = await run(process.execPath, [CLI, ...args, ...more], {
       env: { ...process.env, ...env },
@@ -95,7 +98,7 @@ export class DemoCluster {
     );
     Object.assign(process.env, env);
     const dataDir = join(folder, "data");
-    const triad = await startTriad({ team: join(root, "teams", team, "team.ts"), folder: dataDir, threads: 2 });
+    const triad = await startTriad({ team: teamFile(team), folder: dataDir, threads: 2 });
     const { cluster } = await triad.client.cluster();
     const pids = { supervisor: null, nats: null, coordinators: [process.pid], workers: [process.pid] };
     return new DemoCluster({ cluster, nats: "", http: [triad.url], dataDir, pids }, folder, triad);

@@ -10,6 +10,7 @@ import { quantile } from "../../../bench/shared/statistics.ts";
 import { DemoCluster } from "../../shared/demo-cluster.ts";
 import { runCommand, sayKept } from "../../shared/demo-command.ts";
 import { Progress } from "../../shared/progress.ts";
+import { tellStory } from "../../story/story.ts";
 import { loadScripts } from "../conversations/conversations.ts";
 import type { Script } from "../conversations/script.ts";
 import { DATA_VARIABLE, findDataSource } from "../team/index.ts";
@@ -43,15 +44,20 @@ interface Measured {
 }
 
 function prepare(flags: DemoFlags): (folder: string) => Promise<number> {
+  if (flags.story === "only") return async (folder) => ((await tellStory(folder, flags.model, flags.keep)) ? 0 : 1);
   // Checked before the cluster starts, because the data may be missing.
   const chosen = conversationsFor(flags);
-  return (folder) => runDemo(flags, chosen, folder);
+  return async (folder) => {
+    const isTold = flags.story === "none" || (await tellStory(folder, flags.model, false));
+    const code = await runDemo(flags, chosen, folder);
+    // A real model may fail at the story's tools, which says nothing about the run.
+    return isTold || flags.model !== undefined ? code : 1;
+  };
 }
 
 async function runDemo(flags: DemoFlags, { source, scripts, data }: Conversations, folder: string): Promise<number> {
-  process.stderr.write(
-    `data: ${data}; turns read by ${flags.nlu}${flags.model === undefined ? "" : `, answers by ${flags.model.label}`}; ${scripts.length} dialogues\n`,
-  );
+  const answers = flags.model === undefined ? "The agents follow rules, and ask no model" : `${flags.model.label} writes the answers`;
+  process.stderr.write(`Running ${scripts.length} conversations with a travel guide's agents. ${answers}. Data: ${data}\n`);
   const ledgerFolder = join(folder, "ledger");
   mkdirSync(ledgerFolder, { recursive: true });
   // The agents must use the same tables as the conversations.
@@ -92,7 +98,7 @@ function conversationsFor(flags: DemoFlags): Conversations {
 
 async function measure(flags: DemoFlags, cluster: DemoCluster, scripts: readonly Script[]): Promise<Measured> {
   const client = await TriadClient.connect({ urls: cluster.info.http, retryMs: 60_000, unreachableMs: 60_000 });
-  const progress = new Progress(scripts.length, "dialogues");
+  const progress = new Progress(scripts.length, "conversations");
   const startMs = performance.now();
   let steps = 0;
   const drive = new Drive({
@@ -129,7 +135,7 @@ async function measure(flags: DemoFlags, cluster: DemoCluster, scripts: readonly
       (view) => {
         const perSecond = steps / ((performance.now() - startMs) / 1000);
         progress.live(
-          `leader ${view.leader ?? "none"}  ${steps} hops, ${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s${steps === 0 ? "" : `  p50 ${quantile(hopTimes(drive), 0.5).toFixed(0)} ms`}`,
+          `leader ${view.leader ?? "none"}  ${steps} steps, ${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s${steps === 0 ? "" : `  p50 ${quantile(hopTimes(drive), 0.5).toFixed(0)} ms`}`,
         );
       },
       () => progress.live("no coordinator answers"),

@@ -12,6 +12,8 @@ export interface DemoFlags {
   readonly concurrency: number;
   readonly nlu: "rules" | "oracle";
   readonly model: ModelChoice | undefined;
+  /** Whether the story is told before the run, instead of it, or not at all. */
+  readonly story: "first" | "only" | "none";
   readonly chaos: boolean;
   readonly keep: boolean;
   readonly json: string | undefined;
@@ -28,15 +30,18 @@ const CONCURRENCY_MAX = 256;
 export const DEMO_HELP = `Usage: scripts/demo [options]
        scripts/demo --team solver [options]   answers questions of BBH and GSM8K with agents whose skills are learned; has its own --help
 
-Starts a nats-server, 3 coordinators and 2 workers, runs conversations that pass between agents, checks that nothing was lost,
-prints a summary and stops everything.
+First tells one conversation while it happens: a tool call, a hand-off, an approval, a killed worker, and a refund that is paid once.
+Then runs hundreds of conversations with a travel guide's agents, checks that nothing was lost, prints a summary and stops everything.
+Each part starts 3 coordinators, 2 workers and a nats-server, or one process if no nats-server is installed.
 
+  --story            only tell the story; with --keep, its cluster keeps running, so that you can look around in the dashboard
+  --no-story         only run the many conversations
   --dialogues N      conversations to run (default ${DIALOGUES_DEFAULT} recorded ones, or all if there are fewer; ${SIMULATED_DIALOGUES_DEFAULT} simulated ones)
   --data NAME        multiwoz: recordings, an error if there are none; simulated: the project's own user simulator
   --seed N           seed for the simulated users (default ${SEED_DEFAULT}); the same seed gives the same users
   --concurrency N    conversations at once (default ${CONCURRENCY_DEFAULT})
   --nlu rules|oracle how agents understand a turn: from its text (default), or from the correct labels of the current turn
-  --model NAME       a real model writes the answers instead of rules: openai:NAME, openai-compatible:URL#NAME, local:FILE.gguf, replay:FILE,
+  --model NAME       a real model instead of the simulated one and the rules: openai:NAME, openai-compatible:URL#NAME, local:FILE.gguf, replay:FILE,
                      or local: the one GGUF file in ./models
   --chaos            kill leaders and workers in turn with kill -9, and pause one process, while conversations run
   --keep             keep the cluster running and print its addresses
@@ -55,6 +60,13 @@ function modelOf(text: string | undefined, problems: string[]): ModelChoice | un
   return "problem" in choice ? undefined : choice;
 }
 
+function storyOf(values: Readonly<Record<string, unknown>>, problems: string[]): DemoFlags["story"] {
+  if (values["story"] !== true) return values["no-story"] === true ? "none" : "first";
+  for (const name of Object.keys(values))
+    if (!["story", "model", "keep"].includes(name)) problems.push(`--${name} is for the many conversations, which --story leaves out`);
+  return "only";
+}
+
 export function parseFlags(argv: readonly string[]): ParsedFlags<DemoFlags> {
   let values: Readonly<Record<string, string | boolean | undefined>>;
   try {
@@ -67,6 +79,8 @@ export function parseFlags(argv: readonly string[]): ParsedFlags<DemoFlags> {
         concurrency: { type: "string" },
         nlu: { type: "string" },
         model: { type: "string" },
+        story: { type: "boolean" },
+        "no-story": { type: "boolean" },
         chaos: { type: "boolean" },
         keep: { type: "boolean" },
         json: { type: "string" },
@@ -90,6 +104,7 @@ export function parseFlags(argv: readonly string[]): ParsedFlags<DemoFlags> {
   if (values["seed"] !== undefined && data === "multiwoz") problems.push("--seed applies only to simulated users, not to recordings");
   const nlu = text("nlu") ?? "rules";
   if (nlu !== "rules" && nlu !== "oracle") problems.push(`--nlu must be rules or oracle, not "${nlu}"`);
+  const story = storyOf(values, problems);
   if (problems.length > 0) return { problems };
   const keep = values["keep"] === true;
   const chaos = values["chaos"] === true;
@@ -101,6 +116,7 @@ export function parseFlags(argv: readonly string[]): ParsedFlags<DemoFlags> {
       concurrency,
       nlu: nlu as "rules" | "oracle",
       model,
+      story,
       chaos,
       keep,
       json: text("json"),

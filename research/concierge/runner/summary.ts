@@ -28,7 +28,7 @@ export interface Summary extends Omit<RunScores, "recallByTask"> {
   readonly wallSeconds: number;
 }
 
-const LABEL_CELLS = 34;
+const LABEL_CELLS = 36;
 const percent = (share: number | null): string => (share === null || Number.isNaN(share) ? "—" : `${(share * 100).toFixed(1)} %`);
 const ms = (value: number): string => (Number.isNaN(value) ? "—" : `${value.toFixed(value < 10 ? 2 : 0)} ms`);
 
@@ -41,29 +41,28 @@ export function printSummary(s: Summary): void {
     "",
     styleText("bold", "Summary"),
     row("data", s.data),
-    row("turns read by", s.nlu),
-    ...(s.model === null ? [] : [row("answers by", s.model)]),
-    row("dialogues, turns", `${s.dialogues}, ${s.turns} in ${s.wallSeconds.toFixed(1)} s`),
-    row("tasks", `${s.completed} completed, ${s.failed} failed, ${s.lost} lost`),
-    row("chains verified", `${s.chainsVerified} of ${s.dialogues}`),
+    row("messages are understood by", s.nlu === "oracle" ? "their correct labels" : s.nlu),
+    ...(s.model === null ? [] : [row("answers are written by", s.model)]),
+    row("conversations", `${s.dialogues}, with ${s.turns} messages, in ${s.wallSeconds.toFixed(1)} s`),
+    row("tasks, one per message", `${s.completed} completed, ${s.failed} failed, ${s.lost} lost`),
+    row("histories that are intact", `${s.chainsVerified} of ${s.dialogues}`),
     row(
-      "double commits",
-      s.doubleCommits === null
-        ? "not checked, because the cluster is still running"
-        : `${s.doubleCommits} of ${s.audit?.steps ?? 0} steps, ${s.audit?.entriesCompared ?? 0} entries compared`,
+      "steps that were stored twice",
+      s.doubleCommits === null ? "not checked, because the cluster is still running" : `${s.doubleCommits} of ${s.audit?.steps ?? 0}`,
     ),
     ...(s.audit?.problems ?? []).map((problem) => row("", styleText("red", problem))),
-    row("context kept", `${percent(s.contextKept)} of dialogues, over ${s.handoffs} hand-offs`),
+    row("no fact lost in a hand-off", `${percent(s.contextKept)} of conversations, over ${s.handoffs} hand-offs`),
     ...s.lostFacts.map((lost) => row("", styleText("red", lost))),
-    row("slot recall, wrong carry", `${percent(s.slotRecall)}, ${percent(s.wrongCarry)} (${s.carriedSlots} carried slots)`),
+    row("details that need no repeating", `${percent(s.slotRecall)} of ${s.carriedSlots}, such as the day for the next booking`),
+    row("details carried over wrongly", percent(s.wrongCarry)),
+    row("the right agent answers", `${percent(s.settledAccuracy)}; when the subject changes, ${percent(s.settledSwitchAccuracy)}`),
+    row("  as the router's first choice", `${percent(s.routingAccuracy)}; when the subject changes, ${percent(s.switchAccuracy)}`),
+    row("  if the last agent always stayed", percent(s.incumbentAccuracy)),
+    row("time of a step", `median ${ms(s.hopMs.p50)}; 99 % within ${ms(s.hopMs.p99)}`),
     row(
-      "routing accuracy",
-      `${percent(s.routingAccuracy)}; at switches ${percent(s.switchAccuracy)}; always the incumbent ${percent(s.incumbentAccuracy)}`,
+      "time of a write to the log",
+      `median ${ms(s.commitMs.p50)}; 99 % within ${ms(s.commitMs.p99)}; ${s.commitsPerSecond.toFixed(0)} a second`,
     ),
-    row("  after hand-offs", `${percent(s.settledAccuracy)}; at switches ${percent(s.settledSwitchAccuracy)}`),
-    ...s.routingRows.map((r) => row(`  turns: ${r.name}`, `${r.turns} turns, ${percent(r.accuracy)}`)),
-    row("hop p50 / p95 / p99", `${ms(s.hopMs.p50)} / ${ms(s.hopMs.p95)} / ${ms(s.hopMs.p99)} (log time)`),
-    row("commit p50 / p99", `${ms(s.commitMs.p50)} / ${ms(s.commitMs.p99)}; ${s.commitsPerSecond.toFixed(0)} entries/s`),
     row(
       "memory, MB",
       Object.entries(s.rssMb)
@@ -72,8 +71,7 @@ export function printSummary(s: Summary): void {
     ),
     ...chaosRows(s.chaos),
     "",
-    styleText("bold", "Views on the same dialogues: recall of the carried slots, tokens per hop"),
-    ...Object.entries(s.views).map(([name, view]) => row(name, `${percent(view.slotRecall)}  ${view.tokensPerHop.toFixed(0)} tokens`)),
+    "--json FILE writes these figures and more. research/concierge/README.md explains them.",
     "",
   ];
   process.stdout.write(`${lines.join("\n")}\n`);

@@ -12,6 +12,12 @@ describe("the demo's flags", () => {
     expect(parseFlags(argv)).toMatchObject({ flags: { data: "simulated", seed: 77, dialogues: 5_000 } });
   });
 
+  it("choose whether the story is told", () => {
+    const parsed = [[], ["--story", "--keep"], ["--no-story"]].map(parseFlags);
+    expect(parsed).toMatchObject(["first", "only", "none"].map((story) => ({ flags: { story } })));
+    expect(parseFlags(["--story", "--json", "x"])).toMatchObject({ problems: [expect.stringContaining("--json")] });
+  });
+
   it("are refused with all problems at once", () => {
     const parsed = parseFlags(["--data", "other", "--seed", "0", "--nlu", "guess"]);
     expect("problems" in parsed ? parsed.problems.length : 0).toBe(3);
