@@ -13,6 +13,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const root = resolve(import.meta.dirname, "../..");
 const PAGES = ["README.md", ...globSync(["docs/**/*.md", "{research,examples}/*/README.md"], { cwd: root }).sort()];
+/** Has the team for pages without their own. It needs no model. The example of the client runs against this page's cluster. */
+const TEAM_PAGE = "docs/clusters.md";
 const COMMAND_MS = 120_000;
 /** The port in the examples. The test replaces it by a free one. */
 const DOCUMENTED_PORT = "7070";
@@ -162,8 +164,7 @@ function succeed(command: string, variables?: Readonly<Record<string, string>>):
 
 /** Runs a page's programs before its cluster is stopped. */
 function runClients(page: string): string {
-  // The README starts the cluster, and the getting-started page has the client for it.
-  const pages = page === "README.md" ? [page, "docs/getting-started.md"] : [page];
+  const pages = page === TEAM_PAGE ? [page, "docs/programs.md"] : [page];
   const programs = blocks.filter(
     (one) => pages.includes(one.page) && SOURCE.has(one.language) && one.text.includes("TriadClient.connect("),
   );
@@ -226,12 +227,12 @@ describe("the examples in the documentation", () => {
       !isRunBeside(page) &&
       blocks.some((block) => block.page === page && SHELL.has(block.language) && commandsOf(block).some(startsCluster)),
   );
-  const team = blocks.find((block) => block.page === "README.md" && fileOf(block) === "team.ts");
+  const team = blocks.find((block) => block.page === TEAM_PAGE && fileOf(block) === "team.ts");
 
   it.each(pages)("of %s run in order", async (page) => {
     let seen = "";
     const size = WHOLE_CLUSTERS.has(page) ? {} : { TRIAD_COORDINATORS: "1", TRIAD_WORKERS: "1" };
-    // The README's team, unless the page has its own, and a new cluster.
+    // The common team, unless the page has its own, and a new cluster.
     writeFileSync(join(folder, "team.ts"), team?.text ?? "");
     rmSync(join(folder, ".triad"), { recursive: true, force: true });
     for (const block of blocks.filter((one) => one.page === page)) {
@@ -242,7 +243,7 @@ describe("the examples in the documentation", () => {
         seen += succeed(await completed(command), size);
       }
     }
-    if (page !== "README.md") return;
+    if (page !== TEAM_PAGE) return;
     expect(seen).toContain("Take a book about bees with you; back in three weeks.");
     expect(seen).toMatch(/verified/);
     expect(seen).toMatch(/^completed$/m);
