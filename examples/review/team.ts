@@ -1,5 +1,5 @@
 /** Two critics review a text at the same time. An editor chooses the review that the author gets, and gives a reason. */
-import { defineAgent, defineTeam } from "@triad/agent-worker";
+import { defineAgent, defineTeam } from "triad";
 import { z } from "zod";
 
 const model = `openai-compatible:${process.env["REVIEW_MODEL_URL"] ?? "http://127.0.0.1:8080/v1"}#review`;
@@ -8,9 +8,8 @@ const critic = (name: string, what: string) =>
   defineAgent({
     name,
     model,
-    prompt: { template: `Review the ${what} of this text. Name the one change that helps most.\n\n{{input:text:required}}`, version: 1 },
+    instructions: `Review the ${what} of the text. Name the one change that helps most.`,
     capabilities: { review: 0.9 },
-    step: async (turn) => turn.finish({ output: (await turn.generate()).text }),
   });
 
 const choice = z.object({ answer: z.enum(["logic", "style"]), why: z.string() });

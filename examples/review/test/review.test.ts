@@ -10,7 +10,7 @@ test("each critic reviews the text with one model call", async () => {
   for (const [agent, review] of Object.entries(answers)) {
     const { output, modelRequests } = await runStep(team, agent, { input, model: [review] });
     expect([output, modelRequests.length]).toEqual([review, 1]);
-    expect(modelRequests[0]?.prompt).toContain(input);
+    expect(JSON.stringify(modelRequests[0]?.messages)).toContain(input);
   }
 });
 
