@@ -6,7 +6,7 @@
  * speed until the wall clock has caught up.
  */
 
-import type { Clock } from "../ports.ts";
+import type { Clock, NextPass } from "../ports.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 
 const SLOWER = 0.9;
@@ -43,6 +43,10 @@ export class LogClock implements Clock {
 
   schedule(delayMs: number, run: () => void): () => void {
     return this.clock.schedule(delayMs, run);
+  }
+
+  sharePass(periodMs: number, fromMs: number, run: () => void): NextPass | undefined {
+    return this.clock.sharePass?.(periodMs, fromMs, run);
   }
 
   soon(run: () => void): void {

@@ -1,5 +1,5 @@
 /**
- * Publishes this coordinator's status four times a second, and checks whether its state still matches the majority's.
+ * Publishes this coordinator's status four times a second, or twice while nothing in it changes. It also checks whether its state still matches the majority's.
  *
  * B1: Once a coordinator finds itself in the minority, it votes for nobody, commits nothing and confirms no read until it ends. Its folder is marked
  * first, so that no restart brings it back.
@@ -40,9 +40,13 @@ export interface HeartbeatPorts {
 
 /** Starts the heartbeat. The returned function stops it. */
 export function runHeartbeat(ports: HeartbeatPorts): () => void {
+  /** The status of the last beat, if that was published. */
+  let published: string | undefined;
   const timer = setInterval(() => {
     const now = ports.status();
-    ports.publish(now);
+    const news = JSON.stringify({ ...now, clockMs: 0 });
+    published = news === published ? undefined : news;
+    if (published !== undefined) ports.publish(now);
     ports.note(now);
     ports.levels.pass();
     ports.seek();

@@ -1,8 +1,12 @@
 /** Implements the Clock port with Node's timers. */
-import type { Clock } from "../ports.ts";
+import type { Clock, NextPass } from "../ports.ts";
+
+/** Shared passes run at the multiples of this time. It counts from the start of the process, so the coordinators do not tick at the same moments. */
+const PASS_GRID_MS = 50;
 
 export class NodeClock implements Clock {
   private due: (() => void)[] = [];
+  private readonly passes = new Map<number, { readonly timer: NodeJS.Timeout; readonly runs: Set<() => void> }>();
 
   monotonicMs(): number {
     return performance.now();
@@ -17,6 +21,26 @@ export class NodeClock implements Clock {
     return () => clearTimeout(timer);
   }
 
+  sharePass(periodMs: number, fromMs: number, run: () => void): NextPass | undefined {
+    if (periodMs % PASS_GRID_MS !== 0) return undefined;
+    const dueMs = Math.round((fromMs + periodMs) / PASS_GRID_MS) * PASS_GRID_MS;
+    const fire = (): void => {
+      this.passes.delete(dueMs);
+      runEach(shared.runs);
+    };
+    const shared = this.passes.get(dueMs) ?? { timer: setTimeout(fire, Math.max(0, dueMs - performance.now())), runs: new Set() };
+    this.passes.set(dueMs, shared);
+    const own = (): void => run(); // The same function may be scheduled twice.
+    shared.runs.add(own);
+    const cancel = (): void => {
+      shared.runs.delete(own);
+      if (shared.runs.size > 0 || this.passes.get(dueMs) !== shared) return;
+      clearTimeout(shared.timer);
+      this.passes.delete(dueMs);
+    };
+    return { dueMs, cancel };
+  }
+
   /**
    * Runs all callbacks of an iteration from a single setImmediate. Between two setImmediate callbacks Node runs the microtasks, in which the NATS client
    * writes to its socket. The messages of one iteration would then leave in several writes, and each write wakes the bus.
@@ -29,15 +53,19 @@ export class NodeClock implements Clock {
   private runDue(): void {
     const due = this.due;
     this.due = [];
-    for (const run of due) {
-      try {
-        run();
-      } catch (error) {
-        // Reported as an uncaught error, as if each callback ran alone. The others still run.
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
+    runEach(due);
+  }
+}
+
+function runEach(due: Iterable<() => void>): void {
+  for (const run of due) {
+    try {
+      run();
+    } catch (error) {
+      // Reported as an uncaught error, as if each callback ran alone. The others still run.
+      queueMicrotask(() => {
+        throw error;
+      });
     }
   }
 }

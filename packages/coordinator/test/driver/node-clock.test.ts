@@ -1,7 +1,27 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { NodeClock } from "../../src/node/node-clock.ts";
+import { schedulePass } from "../../src/passes.ts";
 
 describe("the clock of a process", () => {
+  it("runs passes that are due at about the same time from one timer, and leaves no timer of cancelled ones", () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const clock = new NodeClock();
+    const ran: string[] = [];
+    const pass = (name: string, periodMs: number): ReturnType<typeof schedulePass> => schedulePass(clock, periodMs, () => ran.push(name));
+    const slow = pass("slow", 250);
+    vi.advanceTimersByTime(210);
+    const [fast, cancelled] = [pass("fast", 50), pass("cancelled", 50)];
+    cancelled.cancel();
+    pass("alone", 500).cancel();
+    expect([fast.dueMs, vi.getTimerCount()]).toEqual([slow.dueMs, 1]);
+    pass("too short to share", 10);
+    vi.advanceTimersByTime(39);
+    expect(ran).toEqual(["too short to share"]);
+    vi.advanceTimersByTime(1);
+    expect([ran.slice(1), vi.getTimerCount()]).toEqual([["slow", "fast"], 0]);
+  });
+
   it("runs all callbacks of one turn in order, with no microtask in between", async () => {
     const clock = new NodeClock();
     const order: string[] = [];

@@ -226,6 +226,33 @@ describe("the Raft driver", () => {
     expect(target.leader().driver.status().term).toBe(term);
   });
 
+  it("halves its heartbeats after five calm seconds, still confirms reads, and sends all again after a commit or a stall", async () => {
+    const target = cluster();
+    const framesInASecond = (): number => {
+      const before = target.network.sent;
+      target.run(1000);
+      return target.network.sent - before;
+    };
+    target.run(1000);
+    const leader = target.leader();
+    const { term, commitIndex } = leader.driver.status();
+    const disturbances = [() => leader.driver.propose(bytes("a")), () => leader.process.pauseUntil(target.queue.nowMs + 120)];
+    for (const [n, disturb] of disturbances.entries()) {
+      target.run(6000);
+      expect(framesInASecond()).toBe(40);
+      for (let tick = 0; tick < 2; tick++) {
+        const read = leader.driver.readIndex();
+        target.run(10);
+        expect(await Promise.race([read, "late"])).toBe(commitIndex + n);
+        target.run(40);
+      }
+      disturb();
+      target.run(500);
+      expect(framesInASecond()).toBe(80);
+    }
+    expect(leader.driver.status()).toMatchObject({ term, role: "StateLeader" });
+  });
+
   it("counts and drops damaged frames and frames from unknown senders", () => {
     const target = cluster();
     target.run(1000);

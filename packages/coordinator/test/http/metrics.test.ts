@@ -139,6 +139,10 @@ test("a blocked event loop is reported as lag at every scrape", async () => {
   const until = performance.now() + 200;
   while (performance.now() < until) Math.sqrt(until);
   await pause(30);
+  const text = await scrape();
+  const delay = (kind: string): number => Number(new RegExp(`^nodejs_eventloop_lag_${kind}_seconds (\\S+)$`, "m").exec(text)?.[1]);
+  expect(delay("max")).toBeGreaterThan(0.15);
+  for (const kind of ["min", "mean", "p50", "p90", "p99"]) expect(delay(kind), kind).toBeGreaterThan(0.009);
   expect(await lag()).toBeGreaterThan(0.15);
   expect(await lag()).toBeGreaterThan(0.15);
 });

@@ -7,11 +7,11 @@ import { runHeartbeat } from "../../src/node/heartbeat.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function beating(differences: readonly number[], divergesAt: number) {
+function beating(differences: readonly number[], divergesAt: number, commitIndexAt = (beat: number): number => beat) {
   const done: string[] = [];
   let looks = 0;
   const stop = runHeartbeat({
-    status: () => ({ kind: "status", id: "c1" }) as CoordinatorStatus,
+    status: () => ({ kind: "status", id: "c1", clockMs: Date.now(), commitIndex: commitIndexAt(looks) }) as CoordinatorStatus,
     publish: () => done.push("status"),
     note: () => undefined,
     levels: { pass: () => undefined },
@@ -44,4 +44,14 @@ it("a coordinator in the majority goes on, and counts the differences", () => {
   stop();
   vi.advanceTimersByTime(4 * limits.HEARTBEAT_MS);
   expect(done).toHaveLength(4);
+});
+
+it("a status without news is published at every second beat, and a change at once", () => {
+  const { done, stop } = beating([], 0, (beat) => (beat < 5 ? 1 : 2));
+  const published = Array.from({ length: 8 }, () => {
+    vi.advanceTimersByTime(limits.HEARTBEAT_MS);
+    return done.splice(0).length;
+  });
+  expect(published).toEqual([1, 0, 1, 0, 1, 1, 0, 1]);
+  stop();
 });

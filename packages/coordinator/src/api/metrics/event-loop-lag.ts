@@ -1,40 +1,65 @@
 /**
- * Measures how late the event loop runs, with a timer that should tick every 20 ms. It does not use perf_hooks' histogram: resetting that forgets the
- * last tick, and so misses a block that begins or ends at that moment.
+ * The metrics of the process, and of how late its event loop runs. prom-client would wake an idle process a hundred times a second for
+ * `nodejs_eventloop_lag_*`. So the timer of `LoopLag` feeds these too, with the same scale: a loop without lag shows the period of 10 ms.
  */
-import { performance } from "node:perf_hooks";
-import { RecentPeak } from "@triad/protocol";
+import { createHistogram, type Histogram, performance } from "node:perf_hooks";
+import { LoopLag } from "@triad/protocol";
+import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
+import type { Clock } from "../../ports.ts";
 
-const PERIOD_MS = 20;
+const BUSY_PERIOD_MS = 10;
+/** prom-client's own timer can't be turned off. */
+const NEVER_MS = 2 ** 31 - 1;
 
-export class EventLoopLag {
-  readonly #timer: NodeJS.Timeout;
-  #tickedAtMs = performance.now();
-  readonly #recentMs = new RecentPeak();
+/** Each is of the ticks since the last scrape. */
+const DELAYS: Readonly<Record<string, (delays: Histogram) => number>> = {
+  min: ({ min }) => min,
+  max: ({ max }) => max,
+  mean: ({ mean }) => mean,
+  stddev: ({ stddev }) => stddev,
+  p50: (delays) => delays.percentile(50),
+  p90: (delays) => delays.percentile(90),
+  p99: (delays) => delays.percentile(99),
+};
 
-  constructor() {
-    this.#timer = setInterval(() => {
-      this.#note();
-      this.#tickedAtMs = performance.now();
-    }, PERIOD_MS).unref();
-  }
+/** Returns a function that stops measuring. */
+export function measureProcess(registry: Registry, clock: Clock | undefined): () => void {
+  const delaysNs = createHistogram();
+  const lag = new LoopLag(BUSY_PERIOD_MS, {
+    nowMs: () => performance.now(),
+    activeMs: () => performance.eventLoopUtilization().active,
+    schedule(delayMs, run) {
+      const shared = clock?.sharePass?.(delayMs, performance.now(), run);
+      if (shared !== undefined) return shared;
+      const timer = setTimeout(run, delayMs).unref();
+      return { dueMs: performance.now() + delayMs, cancel: () => clearTimeout(timer) };
+    },
+    onTick: (lagMs) => delaysNs.record(Math.round((BUSY_PERIOD_MS + lagMs) * 1e6)),
+  });
+  // Not a percentile: one long block between two scrapes is enough to cause elections, and the 99th percentile of a few hundred ticks can miss it.
+  new Gauge({
+    name: "triad_event_loop_lag_seconds",
+    help: "Longest lag of the event loop in the last minute.",
+    registers: [registry],
+    collect() {
+      this.set(lag.recentMs() / 1000);
+    },
+  });
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: NEVER_MS });
+  replaceDelays(registry, delaysNs);
+  return () => lag.stop();
+}
 
-  /**
-   * The longest lag of the last minute, in seconds. Not a percentile: one long block between two scrapes is enough to cause elections and lost
-   * heartbeats, and the 99th percentile of a few hundred samples can miss it. (Percentiles are among prom-client's default metrics.)
-   */
-  longestSeconds(): number {
-    this.#note();
-    return this.#recentMs.highest(performance.now()) / 1000;
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  /** Also called between ticks, so that the first reading after a block includes it. */
-  #note(): void {
-    const nowMs = performance.now();
-    this.#recentMs.note(nowMs - this.#tickedAtMs - PERIOD_MS, nowMs);
+function replaceDelays(registry: Registry, delaysNs: Histogram): void {
+  const gauges = Object.entries(DELAYS).map(([kind, read], n) => {
+    const name = `nodejs_eventloop_lag_${kind}_seconds`;
+    const { help = name } = registry.getMetricsAsArray().find((metric) => metric.name === name) ?? {};
+    registry.removeSingleMetric(name);
+    // The first gauge sets all, so that they describe the same ticks.
+    return { read, gauge: new Gauge({ name, help, registers: [registry], ...(n === 0 && { collect: () => collect() }) }) };
+  });
+  function collect(): void {
+    for (const { gauge, read } of gauges) gauge.set(read(delaysNs) / 1e9);
+    delaysNs.reset();
   }
 }

@@ -7,10 +7,11 @@
  * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those listed here. All others become `other`.
  */
 import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits, REFUSALS } from "@triad/protocol";
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
 import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
-import { EventLoopLag } from "./event-loop-lag.ts";
+import { measureProcess } from "./event-loop-lag.ts";
 
 /** 50 µs to 1 s covers a routing decision, an fsync and a commit. Anything longer is an outage, not a latency. */
 const LATENCY_BUCKETS_SECONDS: readonly number[] = [
@@ -111,9 +112,10 @@ export class Metrics {
   readonly #agents = new BoundedLabel();
   readonly #agentSeries: readonly { remove: (agent: string) => void }[];
   readonly #tasks: Counter<"status">;
-  readonly #lag = new EventLoopLag();
+  readonly #stopMeasuring: () => void;
 
-  constructor() {
+  /** @param clock lets the event loop be measured on the timers of other passes */
+  constructor(clock?: Clock) {
     const decisions = this.#labelled(
       "triad_route_decisions_total",
       `Routing decisions, by chosen agent and reason. ${FROM_LOG}`,
@@ -166,16 +168,7 @@ export class Metrics {
     const effects = this.#labelled("triad_effects_total", `Effects of steps, by outcome. ${FROM_LOG}`, "outcome");
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
 
-    const lag = this.#lag;
-    new Gauge({
-      name: "triad_event_loop_lag_seconds",
-      help: "Longest lag of the event loop in the last minute.",
-      registers: [this.registry],
-      collect() {
-        this.set(lag.longestSeconds());
-      },
-    });
-    collectDefaultMetrics({ register: this.registry });
+    this.#stopMeasuring = measureProcess(this.registry, clock);
   }
 
   taskEnded(status: EndStatus): void {
@@ -190,7 +183,7 @@ export class Metrics {
 
   /** Stops measuring the event loop. */
   close(): void {
-    this.#lag.stop();
+    this.#stopMeasuring();
     this.registry.clear();
   }
 
@@ -211,6 +204,6 @@ export class Metrics {
   }
 }
 
-export function createMetrics(): Metrics {
-  return new Metrics();
+export function createMetrics(clock?: Clock): Metrics {
+  return new Metrics(clock);
 }

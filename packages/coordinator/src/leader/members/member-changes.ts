@@ -9,6 +9,7 @@
  * C5: A change is confirmed only after a later entry is committed too. A majority then has on disk that the change is committed. The removed
  * coordinator may be switched off, and the others can elect a leader without it.
  */
+
 import {
   type CatchUpView,
   type ClusterMember,
@@ -22,6 +23,7 @@ import {
 } from "@triad/protocol";
 import type { PeerProgress } from "../../log/driver/ports.ts";
 import type { ProposeOutcome, RaftDriver } from "../../log/driver/raft-driver.ts";
+import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
 import { changeOf, type MemberMove, type MembersRecord } from "../../rules/state/members.ts";
@@ -63,10 +65,10 @@ export class MemberChanges {
   }
 
   start(): void {
-    this.cancelPass = this.ports.clock.schedule(PASS_MS, () => {
+    this.cancelPass = schedulePass(this.ports.clock, PASS_MS, () => {
       void this.finish();
       this.start();
-    });
+    }).cancel;
   }
 
   stop(): void {

@@ -7,8 +7,10 @@
  * O2: A removed coordinator keeps running until the leader confirms the removal. The others may need its vote until then to learn that the change is
  * committed.
  */
+
 import { type CoordinatorStatus, type MembersQuestion, type MembersReply, TriadError } from "@triad/protocol";
 import type { SoftStateReport } from "../../log/driver/ports.ts";
+import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import type { MembersAnswer } from "./member-changes.ts";
 import type { MemberDirectory } from "./member-directory.ts";
@@ -45,7 +47,7 @@ export class OwnMembership {
 
   start(): void {
     if (this.stopped) return;
-    this.cancelPass = this.ports.clock.schedule(PASS_MS, () => void this.pass().finally(() => this.start()));
+    this.cancelPass = schedulePass(this.ports.clock, PASS_MS, () => void this.pass().finally(() => this.start())).cancel;
   }
 
   stop(): void {

@@ -6,24 +6,25 @@
  * - A tick that is more than a period late is skipped once, so that waiting messages are read first. An event loop that is always late still ticks
  *   every second time.
  */
+import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 
 export class Ticker {
   readonly #clock: Clock;
   readonly #periodMs: number;
-  readonly #onBeat: () => void;
+  readonly #onBeat: (lateMs: number) => void;
   #expectedMs = 0;
   #passedOver = false;
   #cancel: (() => void) | undefined;
 
-  constructor(clock: Clock, periodMs: number, onBeat: () => void) {
+  constructor(clock: Clock, periodMs: number, onBeat: (lateMs: number) => void) {
     this.#clock = clock;
     this.#periodMs = periodMs;
     this.#onBeat = onBeat;
   }
 
   start(): void {
-    this.#schedule(this.#clock.monotonicMs() + this.#periodMs);
+    this.#schedule(this.#clock.monotonicMs());
   }
 
   stop(): void {
@@ -31,20 +32,23 @@ export class Ticker {
     this.#cancel = undefined;
   }
 
-  #schedule(atMs: number): void {
-    this.#expectedMs = atMs;
-    this.#cancel = this.#clock.schedule(Math.max(0, atMs - this.#clock.monotonicMs()), () => this.#fire());
+  #schedule(fromMs: number): void {
+    const { dueMs, cancel } = schedulePass(this.#clock, this.#periodMs, () => this.#fire(), fromMs);
+    this.#expectedMs = dueMs;
+    this.#cancel = cancel;
   }
 
   #fire(): void {
     const nowMs = this.#clock.monotonicMs();
-    const late = nowMs - this.#expectedMs > this.#periodMs;
-    this.#schedule((late ? nowMs : this.#expectedMs) + this.#periodMs);
+    const lateMs = nowMs - this.#expectedMs;
+    const late = lateMs > this.#periodMs;
+    this.#schedule(late ? nowMs : this.#expectedMs);
     if (late && !this.#passedOver) {
       this.#passedOver = true;
       return;
     }
+    const worstMs = this.#passedOver ? Math.max(lateMs, this.#periodMs) : lateMs;
     this.#passedOver = false;
-    this.#onBeat();
+    this.#onBeat(worstMs);
   }
 }
