@@ -40,7 +40,7 @@ describe("a hand-off", () => {
     const chat = testConversation(airline().team, { model });
     await chat.say("I want another seat.");
     const [only, ...more] = lines(chat.modelRequests.at(-1));
-    expect(more).toEqual([]);
+    expect([more, only]).toEqual([[], expect.stringContaining("You are seats.")]);
     expect(only).toContain('<triad>triage called findTrip({}). Result: {"booking":"K7Q","user":null}</triad>');
   });
 

@@ -10,6 +10,7 @@ import { CLUSTER_VOICE, type Dispatch, type Json, REFUSED } from "@triad/protoco
 import type { ModelMessage } from "ai";
 import { beginningWithin, countTokens, fits } from "../../core/index.ts";
 import { type Output, toldOf } from "../models/told-output.ts";
+import { TRANSFER } from "./agent-tools.ts";
 import type { Entry, History, Round } from "./history.ts";
 
 export interface Reader {
@@ -85,7 +86,7 @@ function messagesOfEntry(
   if (round !== undefined) {
     if (isOwn(entry, reader)) return entry.messages ?? [];
     // An answer that was asked for again, or one that the next event has too.
-    return round.calls.length === 0 ? [] : [note(cut(callsOf(by, round)))];
+    return round.calls.length === 0 ? [] : [note(cut(callsOf(by, round)) + handedTo(reader, round))];
   }
   if (text === "") return [];
   if (type === "ended") {
@@ -114,6 +115,12 @@ function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
     ...parts.flatMap(({ type, toolName = "" }) => (type === "tool-call" ? [toolName] : [])),
   ];
   return used.every((name) => Object.hasOwn(tools, name));
+}
+
+/** A model does not know its agent's name. */
+function handedTo({ agent }: Reader, { calls }: Round): string {
+  const transfer = calls.find(({ name }) => name.startsWith(TRANSFER));
+  return transfer?.name === TRANSFER + agent ? `\nYou are ${agent}. Go on with the user's message above.` : "";
 }
 
 /** Texts are quoted, so that none can pass for another line. */
