@@ -5,6 +5,9 @@
 import { sliceWithinBytes } from "../../raft/entry-size.ts";
 import type { Entry } from "../../raft/types.ts";
 
+/** Takes the place of an evicted entry's bytes, so that they are freed before the array is compacted. */
+const NO_DATA = new Uint8Array();
+
 export class EntryWindow {
   readonly #bytesMax: number;
   #entries: Entry[] = [];
@@ -42,8 +45,7 @@ export class EntryWindow {
   /** Removes entries below `index`, which the log has cut. */
   dropBefore(index: number): void {
     for (let entry = this.#entries[this.#head]; entry !== undefined && entry.index < index; entry = this.#entries[this.#head]) {
-      this.#bytes -= entry.data.length;
-      this.#head++;
+      this.#evict(entry);
     }
     this.#compact();
   }
@@ -60,10 +62,14 @@ export class EntryWindow {
     while (this.#bytes > this.#bytesMax) {
       const entry = this.#entries[this.#head];
       if (entry === undefined || entry.index > this.#evictableTo) break;
-      this.#bytes -= entry.data.length;
-      this.#head++;
+      this.#evict(entry);
     }
     this.#compact();
+  }
+
+  #evict(entry: Entry): void {
+    this.#bytes -= entry.data.length;
+    this.#entries[this.#head++] = { ...entry, data: NO_DATA };
   }
 
   #compact(): void {
