@@ -26,11 +26,11 @@ test("a guardrail runs once for a message, and its model has neither instruction
 });
 
 test("a refused answer is replaced, also in the history", async () => {
-  const { team } = airline({ outputGuardrails: [(_turn, answer) => (answer.includes("4711") ? "I can't say that." : undefined)] });
-  const chat = testConversation(team, { model: ["The code is 4711.", "Hello."] });
+  const { team } = airline({ outputGuardrails: [(_turn, answer) => (answer.includes("ZULU-QX") ? "I can't say that." : undefined)] });
+  const chat = testConversation(team, { model: ["The code is ZULU-QX.", "Hello."] });
   expect(await chat.say("The code?")).toMatchObject({ refusal: "output", output: "I can't say that." });
   expect(await chat.say("Hello")).toMatchObject({ refusal: undefined, output: "Hello." });
-  expect(JSON.stringify([chat.transcript, chat.modelRequests])).not.toContain("4711");
+  expect(JSON.stringify([chat.transcript, chat.modelRequests])).not.toContain("ZULU-QX");
 });
 
 test("guardrails check hand-written steps too", async () => {
