@@ -1,5 +1,5 @@
 /** Answers a request to a protocol adapter with server-sent events. */
-import { pumpEvents, type StreamEvent } from "../../api/http/event-stream.ts";
+import { breakOff, pumpEvents, type StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 
 /** @returns whether the reader got all of them */
@@ -10,7 +10,7 @@ export async function sendEvents(
 ): Promise<boolean> {
   reply.hijack();
   // If the coordinator stops, a normal end would make half an answer look complete.
-  signal.addEventListener("abort", () => reply.raw.destroy(), { once: true });
+  signal.addEventListener("abort", () => breakOff(reply.raw), { once: true });
   const outcome = await pumpEvents(reply.raw, events, signal, { ...streaming, headers });
   if (outcome.kind === "failed") request.log.error({ err: outcome.error, url: request.url }, "the answer's stream failed");
   return outcome.kind === "ended";
