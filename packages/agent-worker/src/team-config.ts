@@ -1,5 +1,5 @@
 /** What the author of a team declares. */
-import type { AgentName, ModelLimits, NegotiationManifest } from "@triad/protocol";
+import type { AgentName, ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
 import type { Guardrail, InstructedFields, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
 import type { RoutingConfig } from "./routing-agent.ts";
 import type { Price } from "./services/models/price.ts";
@@ -50,6 +50,10 @@ export interface InstructedAgentConfig extends Omit<AgentConfig<Models>, "prompt
 
 export interface TeamConfig {
   readonly name: string;
+  /** What the team is for. Clients of MCP and A2A show it to their models. */
+  readonly description?: string;
+  /** In these protocols, a client that closes its connection before the answer cancels its task. Default: in none. */
+  readonly cancelOnDisconnect?: readonly ClientProtocol[];
   /** For agents that name no model, like `price` and `limits`. */
   readonly model?: Models;
   readonly price?: Price;
