@@ -31,9 +31,11 @@ export class House {
   owner!: TriadClient;
   #running: OneProcess | undefined;
   #inputs = 0;
+  readonly #settings: Settings;
 
   constructor(settings: Settings = {}) {
-    beforeAll(() => this.#start(settings));
+    this.#settings = settings;
+    beforeAll(() => this.#begin());
     afterAll(async () => {
       await this.#running?.close();
       rmSync(this.folder, { recursive: true, force: true });
@@ -60,8 +62,20 @@ export class House {
       fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), authorization: `Bearer ${key}` } });
   }
 
-  async #start({ team = "protocols.ts", ...settings }: Settings): Promise<void> {
+  async restart(): Promise<void> {
+    await this.#running?.close();
+    await this.#start();
+  }
+
+  async #begin(): Promise<void> {
     this.folder = mkdtempSync(join(tmpdir(), "triad-protocols-"));
+    await this.#start();
+    for (const [name, rights] of Object.entries(KEYS))
+      Object.assign(this.keys, { [name]: (await this.owner.addKey({ name, ...rights })).secret });
+  }
+
+  async #start(): Promise<void> {
+    const { team = "protocols.ts", ...settings } = this.#settings;
     this.#running = await startOneProcess({
       ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams", team) },
       ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token: TOKEN, log: pino({ level: "silent" }) },
@@ -72,7 +86,5 @@ export class House {
     });
     this.url = this.#running.url;
     this.owner = await TriadClient.connect({ url: this.url, token: TOKEN });
-    for (const [name, rights] of Object.entries(KEYS))
-      Object.assign(this.keys, { [name]: (await this.owner.addKey({ name, ...rights })).secret });
   }
 }

@@ -100,6 +100,19 @@ export function roundsSuite(house: House): void {
     expect(await text("again")).toBe("seats heard find, seat, again; calls: 3");
   });
 
+  it("regenerates an answer without running its tools again, and keeps the conversation", async () => {
+    const { completions } = openAi(house, { "triad-chat": "regenerated" }).chat;
+    const say = (...texts: string[]): Promise<string | null> => {
+      const messages = texts.map((content, at) => ({ role: at % 2 === 0 ? ("user" as const) : ("assistant" as const), content }));
+      return completions.stream({ model: "triad", messages }).finalContent();
+    };
+    await say("find Ada");
+    const again = (await say("find Ada")) ?? "";
+    expect(again).toMatch(/did not run again.*Ada flies with LH400\.$/s);
+    expect(await say("find Ada", again, "more")).toBe("triage heard find, more; calls: 1");
+    expect(await say("find Ada", again, "more")).not.toContain("Note");
+  });
+
   it("finds the conversation of a response that has a message for each round", async () => {
     const { responses } = openAi(house);
     const input: OpenAI.Responses.ResponseInputItem[] = [{ role: "user", content: "find Eve" }];

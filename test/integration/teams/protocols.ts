@@ -1,5 +1,5 @@
 /** Agents for the tests of other protocols. None needs a model. */
-import { existsSync } from "node:fs";
+import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
 import { z } from "zod";
@@ -12,7 +12,10 @@ const agent = (name: string, run: (turn: Turn) => unknown) =>
 
 const refund = { inputSchema: z.object({}), needsApproval: true, execute: (_input: object, _options: object) => "R-650" };
 
-export default defineTeam({
+/** Pays once for each call. The input names the file with a line for each payment. */
+const pay = (turn: Turn): Promise<void> => turn.effect("pay", {}, () => appendFileSync(turn.input, "paid\n"));
+
+export const protocols = {
   name: "protocols",
   agents: [
     agent("memory", (turn) => (JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?")),
@@ -50,6 +53,21 @@ export default defineTeam({
       while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
       throw new Error("wavered");
     }),
+    agent("payer", (turn) => pay(turn).then(() => "Paid.")),
+    agent("bungler", (turn) => pay(turn).then(() => Promise.reject(new Error("no receipt")))),
+    // It ends once the file exists that the input names.
+    agent("sleeper", async (turn) => {
+      turn.emit("Soon");
+      while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
+      return "Awake.";
+    }),
+    agent("shipper", async (turn) => {
+      turn.emit("Looking it up. ");
+      const where = await turn.ask("Where to?", { inChat: true });
+      turn.emit("Packing.");
+      while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
+      return `Off to ${where}.`;
+    }),
     agent("broken", () => Promise.reject(new Error("no paper"))),
     agent("envoy", async (turn) => {
       const { to, key, thenFail, ...options } = JSON.parse(turn.input);
@@ -58,4 +76,6 @@ export default defineTeam({
       return output;
     }),
   ],
-});
+};
+
+export default defineTeam(protocols);

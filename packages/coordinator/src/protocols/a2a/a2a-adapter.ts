@@ -44,12 +44,8 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
   return { operations: { getAgentCard, callA2a }, sendError: rpcErrors({ TRIAD_TASK_NOT_FOUND: A2A.noTask }) };
 }
 
-async function serve(
-  { request, signal }: AdapterCall,
-  session: Session,
-  method: string,
-  params: unknown,
-): Promise<object | AsyncIterable<object>> {
+async function serve(call: AdapterCall, session: Session, method: string, params: unknown): Promise<object | AsyncIterable<object>> {
+  const { request, signal } = call;
   const isOlder = RENAMED.has(method);
   const shown = (task: string): ShownTask => new ShownTask(session, isOlder, task);
   const found = async (): Promise<string> => (await session.find(readParams(named, params).id)).id;
@@ -57,6 +53,7 @@ async function serve(
     case "SendMessage": {
       const { task, waits, complaint } = await takeMessage(session, params, agentOf(request));
       if (waits) for await (const _part of session.follow(task, signal));
+      if (waits) await session.cancelIfLeft(call, "a2a", task);
       return shown(task).event("task", shown(task).whole(await session.standing(task), complaint));
     }
     case "SendStreamingMessage": {

@@ -1,9 +1,10 @@
 /** Compares what a chat shows as an agent's last message with what a task has asked and answered. */
 import { bodyHead, TriadError } from "@triad/protocol";
 import { spokenValue } from "../../leader/questions/answer-check.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { type Question, questionOf } from "../parts/questions.ts";
+import type { Said } from "./chat-request.ts";
 
 export interface AskedBefore extends Question {
   readonly isOpen: boolean;
@@ -33,20 +34,26 @@ export function gotAnswer(state: StateReader, { task, asked, member, n }: Questi
   }
 }
 
-/**
- * The latest question of the task, or of one that it called. An open one comes first.
- * @param message contains the question. If absent, any question counts
- */
-export function questionIn(state: StateReader, { id, events }: TaskRecord, message?: string): AskedBefore | undefined {
-  const shown = message === undefined ? undefined : squeezed(message);
-  let over: AskedBefore | undefined;
+/** The questions of the task, and of those that it called. The latest comes first. */
+export function* questionsOf(state: StateReader, { id, events }: TaskRecord): Generator<[AskedBefore, EffectRecord]> {
   for (let n = events; n > 0; n--) {
     const event = state.taskEvent(id, n);
     if (event?.event !== "waiting" || event.effect === undefined) continue;
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
-    if (effect === undefined || shown?.includes(squeezed(effect.question ?? effect.name)) === false) continue;
-    const found = { ...questionOf(asker, effect), isOpen: effect.state === "asked" };
+    if (effect !== undefined) yield [{ ...questionOf(asker, effect), isOpen: effect.state === "asked" }, effect];
+  }
+}
+
+/**
+ * The latest question of the task, or of one that it called. An open one comes first.
+ * @param message names the question by its id, or contains its text. If absent, any question counts
+ */
+export function questionIn(state: StateReader, task: TaskRecord, message?: Said): AskedBefore | undefined {
+  const shown = message === undefined ? undefined : squeezed(message.text);
+  let over: AskedBefore | undefined;
+  for (const [found, effect] of questionsOf(state, task)) {
+    if ((message?.asks?.includes(found.id) ?? shown?.includes(squeezed(effect.question ?? effect.name))) === false) continue;
     if (found.isOpen) return found;
     over ??= found;
   }

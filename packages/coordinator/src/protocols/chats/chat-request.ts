@@ -15,6 +15,10 @@ export interface Said {
   readonly text: string;
   /** The speaker, if the client names one. It only tells chats apart. */
   readonly name?: string;
+  /** How many pictures and other files it has. Agents get none of them. */
+  readonly files?: number;
+  /** The ids of the questions that it shows without an answer, if the protocol has such ids. */
+  readonly asks?: readonly string[];
 }
 
 /** Which chat it is, and whose. */
@@ -40,6 +44,9 @@ export interface ChatRequest {
   /** The response that this request follows, if the client names one, and how many answers its task had then. */
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
 }
+
+export const NO_FILES =
+  "Agents can't read pictures or other files, so this message was not passed on. Send it again in words. The chat goes on.";
 
 export const CHAT_ID_LENGTH_MAX = 1_000;
 

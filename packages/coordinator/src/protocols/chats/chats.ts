@@ -6,6 +6,7 @@
  * - C2: A repeated request gets the same task, at every coordinator (rules/state/requests.ts).
  * - C3: No message is dropped. One that can't be the answer to a question any more opens a task, and agents are told system messages that have changed.
  * - C4: A message steers the task before it, if an agent with instructions still works on that one (unfinished-task.ts).
+ * - C5: In a chat with an id, the same message after the same history asks for another answer. That never repeats a tool without a word (regenerated.ts).
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import type { SubmitRequest } from "../../api/requests/api.ts";
@@ -16,8 +17,9 @@ import { answersTo } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
-import { type Earlier, earlierTask } from "./earlier-task.ts";
+import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
 import { historyOf, observed, systemMessages, unheardWith, wasTold } from "./history.ts";
+import { regenerated } from "./regenerated.ts";
 import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
 
 export interface ChatTask {
@@ -26,6 +28,8 @@ export interface ChatTask {
   readonly answered?: string;
   /** The answer does not fit the question. It is asked again, with this complaint. */
   readonly complaint?: string | undefined;
+  /** The person must be told this before the answer. */
+  readonly notice?: string | undefined;
   /** Call this if the connection breaks before the answer is complete. */
   readonly left: () => Promise<void>;
 }
@@ -69,6 +73,26 @@ class ChatMessage {
   }
 
   async take(): Promise<ChatTask> {
+    const { state } = this.ports;
+    const { task, notice } = regenerated(state, this.earlierTries());
+    if (task === undefined) return { ...(await this.takeNew()), notice };
+    // A client that lost its connection has not seen the answer yet.
+    const isBack = state.request(this.sender.digest)?.tasks.some((one) => one.task === task && one.isLeft === true) === true;
+    await this.note(this.sender.digest, task);
+    return { ...this.opened(task), notice: isBack ? undefined : notice };
+  }
+
+  /** Follows C5. A client that sends an idempotency key says itself which requests are the same. */
+  private earlierTries(): readonly TaskRecord[] {
+    const { ports, request, sender } = this;
+    const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
+    if (namesOf(request).chat === undefined || request.idempotencyKey !== undefined || isRetry) return [];
+    // The digest also leads to a task whose question this message has answered.
+    const isOwn = (task: TaskRecord): boolean => ports.state.input(task.id)?.input === request.said.at(-1)?.text && !this.hasAnswered(task);
+    return tasksOf(ports.state, sender.chat).filter(isOwn);
+  }
+
+  private async takeNew(): Promise<ChatTask> {
     const { ports, request, digests, sender, answerId } = this;
     const { state } = ports;
     if (request.after !== undefined) return this.follow(request.after);
@@ -106,7 +130,8 @@ class ChatMessage {
     if (this.isAnswer(earlier)) return this.answer(task, question);
     // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
     const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
-    return this.open(task.phase === "ended" && !isEdit ? task : undefined);
+    const steers = namesOf(this.request).chat !== undefined && isInstructed(state, task); // Follows C4.
+    return this.open((task.phase === "ended" || steers) && !isEdit ? task : undefined);
   }
 
   /** The client names the response that it answers, and sends no history. */
@@ -127,9 +152,11 @@ class ChatMessage {
     return answersTo(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
   }
 
-  /** A person may have written several messages since the question, or the same one again after an error. */
+  /** A person may have written several messages since the question, or the same one again after an error. One with a file was refused. */
   private answerText(): string {
-    const texts = this.request.said.slice(this.lastAnswer + 1).flatMap(({ by, text }) => (by === "user" && text !== "" ? [text] : []));
+    const texts = this.request.said
+      .slice(this.lastAnswer + 1)
+      .flatMap(({ by, text, files }) => (by === "user" && text !== "" && files === undefined ? [text] : []));
     return [...new Set(texts)].join("\n");
   }
 

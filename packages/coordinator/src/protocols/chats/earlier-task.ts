@@ -29,11 +29,12 @@ export interface Search {
 export function earlierTask(search: Search, lastAnswer: number): Earlier | undefined {
   const { state, request, digests } = search;
   const { said, caller, inBody, inHeaders } = request;
-  if (lastAnswer < 0) return undefined;
+  const message = said[lastAnswer];
+  if (message === undefined) return undefined;
   // In the Responses API, a task has a message for each round.
   const before = said.slice(0, said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1);
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
-    chosen(search, fitting(state, tasks, said[lastAnswer]?.text ?? ""), names, before);
+    chosen(search, fitting(state, tasks, message), names, before);
   const own = tasksOf(state, digests.chat(before));
   const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
   if (isNamedAnew && own.length > 0) return choose(own, namesOf(request));
@@ -51,9 +52,9 @@ export function tasksOf(state: StateReader, digest: string): readonly TaskRecord
 }
 
 /** Follows E1. */
-function fitting(state: StateReader, tasks: readonly TaskRecord[], message: string): readonly Earlier[] {
+function fitting(state: StateReader, tasks: readonly TaskRecord[], message: Said): readonly Earlier[] {
   return tasks.flatMap((task) => {
-    if (isAnsweredWith(task, message)) return [{ task }];
+    if (isAnsweredWith(task, message.text)) return [{ task }];
     const question = questionIn(state, task, message);
     return question === undefined ? [] : [{ task, question }];
   });

@@ -31,17 +31,29 @@ export function wasTold(state: StateReader, task: TaskRecord, said: readonly Sai
   return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
 }
 
+/** Room for the note about messages that are left out. */
+const NOTE_BYTES = 100;
+
+function withFiles({ by, text, files = 0 }: Said): Said {
+  return { by, text: files === 0 ? text : `${text}\n[Pictures or files left out, because agents can't read them: ${files}]`.trimStart() };
+}
+
 /**
  * The history for an agent. If it has more messages than a task may have observations, the oldest ones become one. If it is too long, the oldest are left out.
+ * The agent is told of all that it does not get.
  */
 export function observed(history: readonly Said[], inputBytes: number): readonly Observation[] {
   const kept: Said[] = [];
-  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length;
-  for (const one of history.toReversed()) {
+  const all = history.map(withFiles).filter(({ text }) => text !== "");
+  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length - NOTE_BYTES;
+  for (const one of all.toReversed()) {
     left -= utf8Length(one.text) + one.by.length + 3;
     if (left < 0) break;
-    if (one.text !== "") kept.unshift({ by: one.by, text: one.text });
+    kept.unshift(one);
   }
+  const lost = all.length - kept.length;
+  if (lost > 0 && inputBytes + NOTE_BYTES < limits.INLINE_BODY_BYTES_MAX)
+    kept.unshift({ by: "history", text: `[Earlier messages left out, because the chat is too long: ${lost}]` });
   const single = kept.slice(-(limits.OBSERVATIONS_MAX - 1));
   const joined = kept.slice(0, kept.length - single.length);
   if (joined.length === 0) return single;

@@ -62,7 +62,12 @@ async function serve(call: AdapterCall, session: Session): Promise<unknown> {
     case "tools/call": {
       const { elicitation: can } = meta[CAPABILITIES] ?? {};
       const hasForms = can !== undefined && ("form" in can || !("url" in can));
-      const run = await beginCall(session, rpc.params, { hasForms, signal: call.signal, key: headers["idempotency-key"]?.toString() });
+      const run = await beginCall(session, rpc.params, {
+        hasForms,
+        signal: call.signal,
+        hasLeft: call.hasLeft,
+        key: headers["idempotency-key"]?.toString(),
+      });
       return sendEvents(call, lines(run, meta.progressToken, answer));
     }
     default:

@@ -21,6 +21,7 @@ export type ToolRun = AsyncIterable<string | object> | readonly object[];
 interface Client {
   readonly hasForms: boolean;
   readonly signal: AbortSignal;
+  readonly hasLeft: () => boolean;
   /** Its Idempotency-Key. */
   readonly key: string | undefined;
 }
@@ -109,6 +110,7 @@ async function* run(session: Session, { task, complaint, digest, was }: Begun, c
   try {
     if (was === undefined && complaint === undefined) yield* progress(session, task, signal);
   } finally {
+    if (digest !== undefined) await session.cancelIfLeft(client, "mcp", task);
     if (signal.aborted && digest !== undefined) await session.left(digest, task);
   }
   const standing = await session.standing(task);

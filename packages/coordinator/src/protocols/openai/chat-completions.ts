@@ -25,12 +25,12 @@ const refusalOf = (end: AnswerEnd): string | null => (end.type === "end" && end.
 const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits" ? end.questions.map((one) => questionText(one)) : []);
 
 /** The whole answer. Undefined if the client has gone. */
-export async function completion(parts: AnswerParts, { id, model, created }: About): Promise<object | undefined> {
+export async function completion(parts: AnswerParts, { id, model, created }: About, notice?: string): Promise<object | undefined> {
   let next = await parts.next();
   while (next.done !== true) next = await parts.next();
   const end = next.value;
   if (end === undefined) return undefined;
-  const content = end.type === "end" ? end.output : questionsOf(end).join("\n\n");
+  const content = [...(notice === undefined ? [] : [notice]), ...(end.type === "end" ? [end.output] : questionsOf(end))].join("\n\n");
   return {
     ...{ id, object: "chat.completion", created, model },
     choices: [{ index: 0, message: { role: "assistant", content, refusal: refusalOf(end) }, logprobs: null, finish_reason: reasonOf(end) }],

@@ -6,14 +6,15 @@ import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import { ableAgents } from "../../rules/state/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
+import { chatParts } from "../chats/chat-parts.ts";
 import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
 import { answersTo } from "../parts/questions.ts";
-import { partsOf } from "../parts/task-parts.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
+import { Session } from "../session/session.ts";
 import { type About, completion, completionChunks } from "./chat-completions.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
-import { type Asked, askedIn, isFields, messageIn, readBody } from "./requests.ts";
+import { type Asked, askedIn, isFields, messageIn, readBody, refuseSideRequest } from "./requests.ts";
 import { Response, type ResponseEvent } from "./responses.ts";
 import { type AnswerParts, answerParts } from "./shown-answer.ts";
 
@@ -55,9 +56,9 @@ class OpenAiAdapter {
     const said = messages.map((message, at) => messageIn(message, `messages.${at}`));
     const asked = askedIn(body, said, "messages");
     const withUsage = isFields(options) && options["include_usage"] === true;
-    return this.answer(call, asked, undefined, (parts, { task }) => {
+    return this.answer(call, asked, undefined, (parts, { task, notice }) => {
       const about = this.about(`chatcmpl-${task}`, asked);
-      if (!asked.stream) return completion(parts, about);
+      if (!asked.stream) return completion(parts, about, notice);
       return chunksAsEvents(completionChunks(parts, about, withUsage));
     });
   }
@@ -88,21 +89,25 @@ class OpenAiAdapter {
     write: (parts: AnswerParts, task: ChatTask) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
   ): Promise<unknown> {
     const { request, signal } = call;
+    refuseSideRequest(request.headers);
     const { "idempotency-key": key, "x-stainless-retry-count": retries } = request.headers;
     const task = await takeChat(this.ports, {
       ...{ caller: request.caller, body: [request.url, request.body], said, agent, after, repeats: Number(retries ?? 0) > 0 },
       ...{ inBody: { user }, inHeaders: namesIn(request.headers) },
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
-    const answer = write(answerParts(this.partsOf(task, signal), task.answered), task);
+    const answer = write(answerParts(this.partsOf(task, said, signal), task.answered), task);
     const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
-    if (!sent) await task.left();
+    if (sent) return sent;
+    await new Session(this.ports, request.caller).cancelIfLeft(call, "openai", task.task);
+    await task.left();
     return sent;
   }
 
   /** An answer that does not fit is answered with the complaint, and the question again. */
-  private async *partsOf({ task, complaint }: ChatTask, signal: AbortSignal): AsyncGenerator<Part, void> {
-    for await (const part of partsOf(task, this.ports, signal)) {
+  private async *partsOf(task: ChatTask, said: readonly Said[], signal: AbortSignal): AsyncGenerator<Part, void> {
+    const { complaint } = task;
+    for await (const part of chatParts(this.ports, task, said, signal)) {
       if (complaint !== undefined && part.type === "question") yield { ...part, text: `${complaint}\n\n${part.text}` };
       else yield part;
     }

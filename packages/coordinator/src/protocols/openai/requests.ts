@@ -1,6 +1,8 @@
 /** Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each agent has its own. What would change the answer is refused. */
+import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
-import type { Said } from "../chats/chat-request.ts";
+import { quoted } from "../../api/http/problems.ts";
+import { NO_FILES, type Said } from "../chats/chat-request.ts";
 import { unfit } from "./errors.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -19,13 +21,20 @@ const TEAM = "triad";
 
 export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
 
+/** A model may leave the tools of a client unused, unless the request demands a call. */
+function isOptional(choice: unknown): boolean {
+  if (!isFields(choice)) return choice !== "required";
+  const allowed = choice["allowed_tools"] ?? choice;
+  return choice["type"] === "allowed_tools" && isFields(allowed) && allowed["mode"] !== "required";
+}
+
 /** Fields that would change the answer, and the values that change nothing. */
-const REFUSED: Readonly<Record<string, (value: unknown) => boolean>> = {
+const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean>> = {
   n: (value) => value === 1,
   logprobs: (value) => value === false,
   top_logprobs: (value) => value === 0,
-  tools: (value) => Array.isArray(value) && value.length === 0,
-  functions: (value) => Array.isArray(value) && value.length === 0,
+  tools: (value, body) => (Array.isArray(value) && value.length === 0) || isOptional(body["tool_choice"]),
+  functions: (value, body) => (Array.isArray(value) && value.length === 0) || isOptional(body["function_call"]),
   stop: (value) => Array.isArray(value) && value.length === 0,
   audio: () => false,
   modalities: (value) => JSON.stringify(value) === '["text"]',
@@ -36,8 +45,8 @@ const REFUSED: Readonly<Record<string, (value: unknown) => boolean>> = {
   text: (value) => isFields(value) && (!isFields(value["format"]) || value["format"]["type"] === "text"),
 };
 const WHY: Readonly<Record<string, string>> = {
-  tools: "agents have their own tools, and can't call those of a client",
-  functions: "agents have their own tools, and can't call those of a client",
+  tools: "agents have their own tools, so `tool_choice` can't demand one of a client",
+  functions: "agents have their own tools, so `function_call` can't demand one of a client",
   conversation: "use `previous_response_id`",
   response_format: "the agent decides about the form of its answer",
   text: "the agent decides about the form of its answer",
@@ -47,9 +56,17 @@ export function readBody(body: unknown): Fields {
   if (!isFields(body)) throw new TriadError("TRIAD_BAD_REQUEST", "The body must be a JSON object.");
   for (const [name, isHarmless] of Object.entries(REFUSED)) {
     const value = body[name];
-    if (value !== undefined && value !== null && !isHarmless(value)) throw unfit(name, WHY[name] ?? "this is not supported");
+    if (value !== undefined && value !== null && !isHarmless(value, body)) throw unfit(name, WHY[name] ?? "this is not supported");
   }
   return body;
+}
+
+/** Chat windows ask the chat's model for titles, tags and the like. An agent would take that for a message, and use its tools. */
+export function refuseSideRequest(headers: IncomingHttpHeaders): void {
+  const purpose = String(headers["triad-purpose"] ?? "");
+  if (purpose === "") return;
+  const message = `The header Triad-Purpose says that this is no message of a person, but ${quoted(purpose)}. No agent has run. Ask a plain model for this.`;
+  throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
 export function askedIn(body: Fields, said: readonly Said[], param: string): Asked {
@@ -64,6 +81,7 @@ export function askedIn(body: Fields, said: readonly Said[], param: string): Ask
     );
   if (said.length === 0) throw unfit(param, "there is no message");
   const last = said.at(-1);
+  if (last?.files !== undefined) throw unfit(param, NO_FILES);
   if (last?.by !== "user" || last.text.trim() === "") throw unfit(param, "the last message must be by the user, with a text");
   const who = user ?? safe;
   if (who !== undefined && who !== null && (typeof who !== "string" || who.length > limits.NAME_LENGTH_MAX))
@@ -91,7 +109,17 @@ export function messageIn(message: unknown, param: string): Said {
   if (by === undefined) throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
   const { content, name, tool_calls: calls } = message;
   const text = textIn(content, `${param}.content`);
-  return { by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text, ...(typeof name === "string" ? { name } : {}) };
+  const files = Array.isArray(content) ? content.filter(isFile).length : 0;
+  return {
+    ...{ by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text },
+    ...(typeof name === "string" ? { name } : {}),
+    ...(files === 0 ? {} : { files }),
+  };
+}
+
+/** Pictures, documents, sound and whatever else has a type, but no text. */
+function isFile(part: unknown): boolean {
+  return isFields(part) && typeof part["type"] === "string" && !/text$|^refusal$/.test(part["type"]) && typeof part["text"] !== "string";
 }
 
 function textIn(content: unknown, param: string): string {
@@ -100,7 +128,7 @@ function textIn(content: unknown, param: string): string {
   if (!Array.isArray(content)) throw unfit(param, "it must be a text, or a list of texts");
   const texts = content.map((part: unknown, at) => {
     const { type, text, refusal } = isFields(part) ? part : {};
-    const found = text ?? refusal;
+    const found = isFile(part) ? "" : (text ?? refusal);
     if (typeof found !== "string")
       throw unfit(`${param}.${at}`, `only texts are supported, not ${JSON.stringify(type ?? part)?.slice(0, 80)}`);
     return found;

@@ -43,10 +43,12 @@ export function withOutput(scene: Scene, output: string): Scene {
 
 export class ShownStep {
   private readonly step: number;
-  private text = "";
+  private text: string;
   private readonly told = new Set<string>();
 
-  constructor(step: number) {
+  /** @param text what the reader has already */
+  constructor(step: number, text = "") {
+    this.text = text;
     this.step = step;
   }
 

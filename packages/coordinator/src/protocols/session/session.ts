@@ -1,9 +1,20 @@
 /** What every protocol adapter does with tasks for one caller. The caller's rights and space are checked here, so that no adapter has its own rules. */
-import { encodeCanonical, isId, type Json, type Part, type RequestSender, type Right, TriadError } from "@triad/protocol";
+import {
+  type ClientProtocol,
+  encodeCanonical,
+  isId,
+  type Json,
+  type Part,
+  type RequestSender,
+  type Right,
+  type TeamManifest,
+  TriadError,
+} from "@triad/protocol";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { wordOf } from "../../api/http/routes/effect-routes.ts";
+import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 import { effectBodySchema } from "../../api/http/shapes/requests.ts";
 import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
@@ -57,6 +68,12 @@ export class Session {
       throw new TriadError("TRIAD_FORBIDDEN", `${what} needs the right "${right}", which ${this.caller.who} lacks.`, { right });
   }
 
+  /** What the current version of the team declares. */
+  team(): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
+    const { state } = this.ports;
+    return state.version(state.rollout()?.current ?? "")?.team ?? {};
+  }
+
   /** Callers of a space see only the names. */
   agents(): readonly ShownAgent[] {
     const { state } = this.ports;
@@ -82,6 +99,11 @@ export class Session {
   /** The connection broke before the answer was complete. The next equal request gets the same task. */
   async left(digest: string, task: string): Promise<void> {
     await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true });
+  }
+
+  /** Cancels the task of a client that has closed its connection, if the team wants that. A coordinator that stops cancels nothing. */
+  async cancelIfLeft({ hasLeft }: Pick<AdapterCall, "hasLeft">, protocol: ClientProtocol, task: string): Promise<void> {
+    if (hasLeft() && this.team().cancelOnDisconnect?.includes(protocol) === true) await this.cancel(task);
   }
 
   /** The task that a request names. @throws TriadError TRIAD_TASK_NOT_FOUND */

@@ -12,6 +12,8 @@ export interface AdapterCall {
   readonly reply: FastifyReply;
   /** Aborted when the client has gone or lost its access, or the server closes. */
   readonly signal: AbortSignal;
+  /** Whether the client itself has closed the connection before the answer. */
+  readonly hasLeft: () => boolean;
   readonly streaming: EventStreamOptions;
 }
 
@@ -107,7 +109,10 @@ export function registerProtocolRoutes(
         const operation = (await open()).operations[operationId];
         if (operation === undefined) throw new Error(`the adapter ${adapter} lacks ${operationId}`);
         const { signal, release } = held.hold(reply.raw);
-        const answer = await operation({ request, reply, signal, streaming }).finally(release);
+        // Noted at once, because a stream breaks its connection off after an abort for any reason.
+        let hasLeft = reply.raw.destroyed;
+        signal.addEventListener("abort", () => (hasLeft = reply.raw.destroyed), { once: true });
+        const answer = await operation({ request, reply, signal, streaming, hasLeft: () => hasLeft }).finally(release);
         if (reply.sent) return reply;
         // Whoever is still connected can repeat the request, and gets the same task.
         if (signal.aborted) throw new TriadError("TRIAD_NOT_READY", "This coordinator has ended the request. Repeat it at another one.");

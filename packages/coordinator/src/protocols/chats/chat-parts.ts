@@ -1,0 +1,23 @@
+/** The parts of a task as one request of a chat gets them. */
+import type { Part } from "@triad/protocol";
+import { NO_USAGE } from "../../rules/state/usage.ts";
+import { type PartPorts, partsOf } from "../parts/task-parts.ts";
+import type { Said } from "./chat-request.ts";
+import type { ChatTask } from "./chats.ts";
+import { seenIn, withoutRepetition } from "./without-repetition.ts";
+
+/** A notice is a step of its own before the first, so that no failed attempt takes it back. @param said the chat as the client shows it */
+export async function* chatParts(
+  ports: PartPorts,
+  taken: ChatTask,
+  said: readonly Said[],
+  signal: AbortSignal,
+): AsyncGenerator<Part, void> {
+  const { task, answered, notice } = taken;
+  if (notice !== undefined) {
+    yield { type: "text", step: 0, text: `${notice}\n\n` };
+    yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
+  }
+  const parts = partsOf(task, ports, signal);
+  yield* answered === undefined ? parts : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));
+}
