@@ -4,11 +4,13 @@
  *
  * An exported schema `taskView` gives the type `TaskView`. Names that end in `Schema` give none.
  */
+
 import type { z } from "zod";
 import * as access from "../../packages/coordinator/src/api/http/shapes/access.ts";
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
 import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
 import * as requests from "../../packages/coordinator/src/api/http/shapes/requests.ts";
+import * as scores from "../../packages/coordinator/src/api/http/shapes/scores.ts";
 import { taskFilter } from "../../packages/coordinator/src/api/http/shapes/task-filter.ts";
 import * as tasks from "../../packages/coordinator/src/api/http/shapes/tasks.ts";
 import * as team from "../../packages/coordinator/src/api/http/shapes/team.ts";
@@ -21,7 +23,7 @@ import type { Json } from "./json.ts";`;
 const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   submitFields: { strategy: "How", startAt: "Start", to: "AgentName" },
   scheduleFields: { strategy: "How", to: "AgentName" },
-  taskFilter: { status: "readonly TaskStatus[]", limit: "number" },
+  taskFilter: { status: "readonly TaskStatus[]", limit: "number", below: "number", above: "number" },
   feedbackRequest: {},
   questionFilter: { limit: "number" },
   usageFilter: { days: "number" },
@@ -42,7 +44,7 @@ interface Definition {
 }
 const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as Definition;
 
-const schemas = Object.entries({ ...access, ...tasks, ...team, ...observer, ...reports, ...requests, taskFilter } as Readonly<
+const schemas = Object.entries({ ...access, ...scores, ...tasks, ...team, ...observer, ...reports, ...requests, taskFilter } as Readonly<
   Record<string, z.ZodType>
 >)
   .filter(([name]) => !name.endsWith("Schema"))

@@ -2,8 +2,10 @@
 import type { AgentName, ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
 import type { Guardrail, InstructedFields, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
 import type { RoutingConfig } from "./routing-agent.ts";
+import type { ScoreConfig } from "./score-fields.ts";
 import type { Price } from "./services/models/price.ts";
 import type { AnyEmbeddingModel, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
+import type { VariantConfig, VariantLimits } from "./variant-fields.ts";
 
 /** @typeParam M type of `model`: a name, or a model object of the AI SDK */
 export interface AgentConfig<M extends Models = string> {
@@ -38,6 +40,8 @@ export interface AgentConfig<M extends Models = string> {
   readonly contextTokens?: number;
   /** Token budgets for the conversation and the facts in this agent's prompt. Default: shares of `contextTokens`. */
   readonly view?: { readonly textTokens?: number; readonly factTokens?: number };
+  /** Other prompts or models, by name. Triad finds out in production which one scores best. */
+  readonly variants?: Readonly<Record<string, VariantConfig>>;
   step(turn: Turn): StepResult | Promise<StepResult>;
 }
 
@@ -82,6 +86,15 @@ export interface TeamConfig {
   };
   /** Without it, each text goes to the best agent, however badly that fits. */
   readonly routing?: RoutingConfig;
+  /** They are computed after a task has ended, and never delay or fail it. */
+  readonly scores?: Readonly<Record<string, ScoreConfig>>;
+  /** The score by which variants are compared. Default: `quality`, which is people's ratings. */
+  readonly learnFrom?: string;
+  /** For every agent. The agents share what they learn about these. */
+  readonly variants?: Readonly<Record<string, VariantConfig>>;
+  readonly variantLimits?: VariantLimits;
+  /** If an agent that the router chose fails for good, the one that is most alike takes its step. */
+  readonly failover?: boolean;
   readonly agents: readonly AgentConfig<AnyModel>[];
 }
 

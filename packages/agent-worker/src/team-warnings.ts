@@ -1,9 +1,25 @@
 /** What the author of a valid team may not expect. Said when the team starts. */
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
+import type { AgentDefinition } from "./define.ts";
+import { FREE, type Price } from "./services/models/price.ts";
 
 const NAMES_SHOWN = 10;
 
-export function teamWarnings({ agents }: { readonly agents: readonly Described[] }): readonly string[] {
+type Agent = Described & Partial<Pick<AgentDefinition, "price" | "changes">>;
+
+export function teamWarnings({ agents }: { readonly agents: readonly Agent[] }): readonly string[] {
+  return [...textWarnings(agents), ...priceWarnings(agents)];
+}
+
+const costs = (price: Price | undefined): boolean => price !== undefined && price.inputUsdPerMillion + price.outputUsdPerMillion > 0;
+
+function priceWarnings(agents: readonly Agent[]): readonly string[] {
+  const changes = agents.flatMap((agent) => (costs(agent.price) ? [...(agent.changes ?? [])] : []));
+  const free = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
+  return [...free].map((name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`);
+}
+
+function textWarnings(agents: readonly Described[]): readonly string[] {
   const names = withoutTexts(agents).map(({ name }) => name);
   if (names.length === 0) return [];
   const listed = names.slice(0, NAMES_SHOWN).join(", ") + (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "");

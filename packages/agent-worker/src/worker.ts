@@ -269,7 +269,7 @@ function threadsOf(options: WorkerOptions, log: Logger, wiring: Wiring): Piscina
 function metricsOf(threads: PiscinaThreads, manifest: TeamManifest, lag: LoopLag): PrometheusMetrics {
   const readings = {
     threads: () => threads.count,
-    agents: () => manifest.agents.length,
+    agents: () => manifest.agents.filter(({ scores }) => scores === undefined).length,
     stateBytes: () => threads.stateBytes,
     lagSeconds: () => lag.recentMs() / 1000,
   };

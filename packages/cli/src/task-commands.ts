@@ -32,6 +32,10 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
   const tasks = program.command("tasks").description("list and show tasks, answer their questions, cancel and retry them");
   withFilters(client(tasks.command("list").description("list open tasks, then the latest ended ones, with their open questions")))
     .option("--refused", "only tasks in which a guardrail refused the message or the answer")
+    .option("--score <name>", "only tasks with this score (default with --below or --above: quality, the latest rating)")
+    .option("--below <value>", "only tasks whose score is below this, from 0 to 1")
+    .option("--above <value>", "only tasks whose score is above this")
+    .option("--variant <name>", "only tasks in which an agent had this variant")
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runTasksList(options)));
   client(tasks.command("show").description("show a task: what its steps did, and what it waits for").argument("<id>", "task id")).action(

@@ -21,12 +21,21 @@ const KINDS = {
   set: ["ok", (of, value) => `The setting ${of} changed to ${value}.`],
 } as const satisfies Record<string, readonly [HealthState, Words]>;
 
+const ALL_KINDS = {
+  ...KINDS,
+  variantStopped: ["bad", (of, why) => `The variant ${of} was stopped: ${why}.`],
+  variantStarted: ["ok", (of) => `The variant ${of} was started anew.`],
+} as const satisfies Record<string, readonly [HealthState, Words]>;
+
+export type AnyHistoryKind = keyof typeof ALL_KINDS;
+export const ALL_HISTORY_KINDS = Object.keys(ALL_KINDS) as readonly AnyHistoryKind[];
+/** Those up to feature level 2. This type and its list are released. */
 export type HistoryKind = keyof typeof KINDS;
 export const HISTORY_KINDS = Object.keys(KINDS) as readonly HistoryKind[];
 
 /** A newer cluster may have kinds that this version does not know. */
 export function historyWords({ kind, of, detail = "" }: HistoryEntry): { readonly state: HealthState; readonly text: string } {
-  if (!Object.hasOwn(KINDS, kind)) return { state: "ok", text: `${kind} ${of} ${detail}` };
-  const [state, words]: readonly [HealthState, Words] = KINDS[kind as HistoryKind];
+  if (!Object.hasOwn(ALL_KINDS, kind)) return { state: "ok", text: `${kind} ${of} ${detail}` };
+  const [state, words]: readonly [HealthState, Words] = ALL_KINDS[kind as AnyHistoryKind];
   return { state, text: words(of, detail) };
 }

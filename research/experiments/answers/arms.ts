@@ -2,9 +2,10 @@
  * Ways to make one answer out of several. The product's own code counts the votes. No model judged or merged the recorded answers. Simple rules stand in for
  * that: they show what a choice by wording gives, not what a model would choose.
  */
+
+import { rougeL } from "@triad/protocol";
 import { aggregate, voteWeight } from "../../../packages/coordinator/src/rules/aggregation/aggregate.ts";
 import type { Item, Said } from "./recordings.ts";
-import { rougeL } from "./rouge.ts";
 
 export const BY_LOT = "one agent, by lot (as `first`)";
 export const BEST = "the best single agent";

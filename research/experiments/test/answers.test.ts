@@ -1,8 +1,10 @@
 /** Tests the measurements of `experiment answers` on known answers. */
+
+import { rougeL } from "@triad/protocol";
 import { afterEach, expect, it, vi } from "vitest";
 import { AGGREGATIONS, BEST, BY_LOT, JUDGE, MERGE, scoresAt } from "../answers/arms.ts";
 import { experiment } from "../answers/experiment.ts";
-import { rougeL, wordsOf } from "../answers/rouge.ts";
+import { wordsOf } from "../answers/rouge.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -1,6 +1,8 @@
 /** Types of `testConversation`: what a test passes in and what it gets back. */
+
 import type { EndStatus, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
 import type { ModelRequest } from "../services/model.ts";
+import type { Scored } from "../services/scores/score-types.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
 
 export interface ConversationGiven extends StandIns {
@@ -8,6 +10,8 @@ export interface ConversationGiven extends StandIns {
   readonly user?: string;
   /** The facts that the conversation begins with. */
   readonly facts?: Readonly<Record<string, Json>>;
+  /** Computes all scores of the team after each task, whatever their shares. A judge's call comes after the calls of the agents. */
+  readonly scores?: boolean;
 }
 
 /** These mean the same as in a task that a client submits. */
@@ -40,6 +44,8 @@ export interface Reply {
   readonly refusal: Refusal | undefined;
   /** The tools that ran for this message so far, also in called agents. */
   readonly toolCalls: readonly ToolRun[];
+  /** By name, if the test has asked for them. */
+  readonly scores?: Readonly<Record<string, Scored>>;
 }
 
 export interface AgentRequest extends ModelRequest {

@@ -33,6 +33,8 @@ export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) =>
 
 /** What a test puts in place of the world. */
 export interface StandIns {
+  /** The variant of all agents that have it. Default: the prompt as written. */
+  readonly variant?: string;
   /** Scripted answers, or `recordedAnswers` with a file. */
   readonly model?: ModelScript | RecordedAnswers;
   /**

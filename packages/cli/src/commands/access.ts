@@ -116,6 +116,7 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
 
 const DEEDS: Readonly<Record<string, string>> = {
   RegisterTeam: "deployed a version",
+  SetVariant: "stopped or started a variant of",
   ShareVersion: "shared the tasks with a version",
   DrainWorker: "drained a worker",
   EffectResolved: "answered",

@@ -43,7 +43,7 @@ export async function runCheckTeam(word: string): Promise<number> {
   }
   await handOver(JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }));
   for (const warning of teamWarnings(team)) note(TEAM_WARNING + warning);
-  await warnOfModels(team.agents, pathToFileURL(file).href);
+  await warnOfModels(team, pathToFileURL(file).href);
   return EXIT.done;
 }
 
@@ -63,16 +63,25 @@ async function handOver(text: string): Promise<void> {
 
 const HAND_OVER = 3;
 
-async function warnOfModels(agents: TeamDefinition["agents"], teamUrl: string): Promise<void> {
+async function warnOfModels({ agents, scores = [] }: TeamDefinition, teamUrl: string): Promise<void> {
+  const variants = new Map(agents.flatMap(({ changes }) => [...(changes ?? [])]));
+  const users = [
+    ...agents.map((agent) => ({ ...agent, name: `agent ${agent.name}` })),
+    ...[...variants].map(([name, change]) => ({ ...change, name: `variant ${name}` })),
+    // The team's model is named with its agents.
+    ...scores
+      .filter(({ model }) => agents.every((agent) => agent.model !== model))
+      .map((score) => ({ ...score, name: `score ${score.name}` })),
+  ];
   const embedding = agents[0]?.embedding?.model;
-  if (embedding === undefined && agents.every(({ model }) => model === undefined)) return;
+  if (embedding === undefined && users.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
   const missing = typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env: process.env }) : undefined;
   if (missing !== undefined) note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
-  for (const { name, model, modelObject } of agents) {
+  for (const { name, model, modelObject } of users) {
     // A model object made by the author brings its own provider and key, so there is nothing to check.
     const lacks = model === undefined || modelObject !== undefined ? undefined : modelLacks(model, { teamUrl, env: process.env });
-    if (lacks !== undefined) note(`${TEAM_WARNING}agent ${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
+    if (lacks !== undefined) note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list` shows the same by conversation. */
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { duration, type Labels, labelsOf, plural, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
+import { duration, type Labels, labelsOf, plural, RATING_SCORE, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -20,6 +20,10 @@ export interface ListFlags extends ClusterFlags, Labels {
   readonly status?: readonly string[];
   readonly agent?: string;
   readonly refused?: boolean;
+  readonly score?: string;
+  readonly below?: string;
+  readonly above?: string;
+  readonly variant?: string;
   readonly find?: string;
   readonly since?: string;
   readonly limit?: string;
@@ -36,7 +40,7 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
     return EXIT.done;
   }
   if (rows.length === 0) data("no tasks found");
-  else data(table(["TASK", "STATUS", "TOOK", "COST", "STEPS", "AGENT", "ASKED"], rows.map(cellsOf), FIT));
+  else data(tableOf(rows, flags.score ?? ((flags.below ?? flags.above) === undefined ? undefined : RATING_SCORE)));
   const asked = rows.flatMap(rowQuestions);
   for (const { task, waiting, isOnly } of asked.slice(0, QUESTIONS_SHOWN)) {
     const [question = "", ...how] = questionLines(task, waiting, isOnly);
@@ -48,6 +52,14 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
 }
 
 const FIT = { texts: ["ASKED"], optional: ["STEPS", "COST", "AGENT", "TOOK"] };
+
+/** @param score the name of a score to show */
+function tableOf(rows: readonly TaskRow[], score: string | undefined): string {
+  const head = ["TASK", "STATUS", "TOOK", "COST", "STEPS", "AGENT", "ASKED"];
+  if (score === undefined) return table(head, rows.map(cellsOf), FIT);
+  const scored = rows.map((row) => cellsOf(row).toSpliced(2, 0, row.scores?.[score]?.score?.toFixed(2) ?? ""));
+  return table(head.toSpliced(2, 0, "SCORE"), scored, FIT);
+}
 
 function cellsOf(row: TaskRow): readonly (string | number)[] {
   const took = Date.parse(row.endedAt ?? new Date().toISOString()) - Date.parse(row.openedAt);
@@ -93,7 +105,13 @@ function limitOf(command: string, word: string | undefined): number {
   return limit.value;
 }
 
-export function filterOf({ status, agent, refused, find, since, ...others }: ListFlags): TaskFilter {
+function boundOf(flag: string, word: string): number {
+  const value = word.trim() === "" ? Number.NaN : Number(word);
+  if (!(value >= 0 && value <= 1)) throw new TriadError("TRIAD_USAGE", `${flag} must be a number from 0 to 1, not "${word}"`);
+  return value;
+}
+
+export function filterOf({ status, agent, refused, find, since, score, below, above, variant, ...others }: ListFlags): TaskFilter {
   const span = since === undefined ? undefined : parseAgeMs(since);
   if (span?.ok === false) throw new TriadError("TRIAD_USAGE", `--since ${span.problem}`);
   const wanted = (status ?? []).flatMap((word) => word.split(","));
@@ -103,6 +121,10 @@ export function filterOf({ status, agent, refused, find, since, ...others }: Lis
     ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),
     ...(refused === true ? { refusal: "any" } : {}),
+    ...(score === undefined ? {} : { score }),
+    ...(below === undefined ? {} : { below: boundOf("--below", below) }),
+    ...(above === undefined ? {} : { above: boundOf("--above", above) }),
+    ...(variant === undefined ? {} : { variant }),
     ...labelsOf(others),
     ...(find === undefined ? {} : { q: find }),
     ...(span === undefined ? {} : { from: new Date(Date.now() - span.value).toISOString() }),

@@ -1,6 +1,6 @@
 /** `triad tasks show`: prints a task's input, what each step did, what it waits for, and how it ended. */
 import type { TaskView, TriadClient } from "@triad/client";
-import { begunAt, duration, plural, refusalWords, stepNumbers, TriadError, usd } from "@triad/protocol/words";
+import { begunAt, duration, plural, refusalWords, scoreWords, stepNumbers, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -69,6 +69,7 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   }
   const facts = Object.entries(task.facts).map(([name, value]) => [name, JSON.stringify(value)]);
   if (facts.length > 0) data(`\n${table(["FACT", "VALUE"], facts, { texts: ["VALUE"] })}`);
+  printScores(task);
   const asked = await questionsOf(client, task);
   if (asked.length > 0) data("");
   for (const { task: by, waiting, isOnly } of asked) data(questionLines(by, waiting, isOnly).join("\n"));
@@ -81,6 +82,17 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   // If no agent could take a hand-off, no step began, and there is none to retry.
   if (task.status === "failed" && open !== undefined && open.agent !== null)
     data(`after fixing the cause, continue from step ${open.n} with: ${hint(`tasks retry ${task.task}`)}`);
+}
+
+function printScores({ scores = {}, variants = {}, steps }: TaskView): void {
+  const lines = [
+    ...steps.flatMap(({ agent, routing: { replaces } }) =>
+      replaces === undefined ? [] : [`${agent} took over, because ${replaces.join(" and ")} had failed`],
+    ),
+    ...Object.entries(variants).map(([agent, variant]) => `variant of ${agent}: ${variant}`),
+    ...Object.entries(scores).map(([name, score]) => `score ${name}: ${scoreWords(score)}`),
+  ];
+  if (lines.length > 0) data(`\n${lines.join("\n")}`);
 }
 
 function timesOf({ openedAt, endedAt }: TaskView): readonly string[] {

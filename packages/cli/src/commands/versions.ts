@@ -1,6 +1,6 @@
 /** Prints the team's versions as a table: their workers, their share of the tasks, and the results of their steps. */
 import type { VersionView } from "@triad/client";
-import { duration, number, usd } from "@triad/protocol/words";
+import { duration, intervalWords, number, usd } from "@triad/protocol/words";
 import { styled, table } from "../output.ts";
 
 const NOTHING = "—";
@@ -23,5 +23,24 @@ export function showVersions(versions: readonly VersionView[]): string {
   const reasons = versions.flatMap(({ version, takenBack }) =>
     takenBack === undefined ? [] : [`${version} was rolled back: ${takenBack}`],
   );
-  return [table(columns, rows), ...reasons].join("\n");
+  const scores = showScores(versions);
+  return [table(columns, rows), ...reasons, ...(scores === undefined ? [] : ["", scores])].join("\n");
+}
+
+/** Undefined if no version has a score. */
+export function showScores(versions: readonly VersionView[]): string | undefined {
+  const rows = versions.flatMap(({ version, scores = [] }) =>
+    scores.map(({ name, conversations, score, difference, comparison = "", comparedWith = "" }) => [
+      name,
+      version.slice(0, LENGTH),
+      conversations,
+      intervalWords(score),
+      difference === undefined ? "" : intervalWords(difference, true),
+      comparedWith.slice(0, LENGTH),
+      comparison,
+    ]),
+  );
+  rows.sort(([a], [b]) => String(a).localeCompare(String(b)));
+  const columns = ["SCORE", "VERSION", "CONVERSATIONS", "MEAN", "DIFFERENCE", "AGAINST", "STATE"];
+  return rows.length === 0 ? undefined : table(columns, rows, { optional: ["AGAINST"] });
 }

@@ -1,4 +1,5 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
+
 import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
@@ -9,6 +10,7 @@ import { contextFor } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";
 import { choiceOf } from "./router/doubt.ts";
+import { scoredOf } from "./scored-dispatch.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 
@@ -55,6 +57,8 @@ export function dispatchOf(
     ...(undos === undefined ? {} : { undos }),
     ...joinsOf(tx, task),
     ...choiceOf(member.routing),
+    ...(member.variant === undefined ? {} : { variant: member.variant }),
+    ...(task.scores === undefined ? {} : scoredOf(tx, task)),
   };
   return { head: { fence, task: id, step, member: k, attempt, start, alone, conversation: conversation.id, agent }, body };
 }

@@ -2,9 +2,11 @@
  * The reads and commands of a coordinator in memory. Tests see what HTTP asks of it, and control its answers: when tasks end, which events a stream contains, and which
  * methods fail.
  */
+
 import {
   type AcceptedTask,
   type AgentList,
+  type AgentVariantsView,
   type AgentView,
   type ChangedTask,
   type ClusterView,
@@ -23,6 +25,7 @@ import {
   type VersionView,
 } from "@triad/protocol";
 import type { AgentQuery, ExplainRequest, QuestionQuery, TaskListQuery } from "../../src/api/reads/api.ts";
+import type { PaperMeasures } from "../../src/api/reads/paper-measures.ts";
 import type { ReadApi } from "../../src/api/reads/reads.ts";
 import type { AskedEffect, PersonAnswer, ScheduleRequest, SubmitRequest } from "../../src/api/requests/api.ts";
 import type { CommandApi } from "../../src/api/requests/commands.ts";
@@ -354,6 +357,20 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     this.#called("shareVersion", version, share);
     if (version !== "v1") throw new TriadError("TRIAD_VERSION_NOT_FOUND");
     return this.versions();
+  }
+
+  async variants(agent?: string): Promise<AgentVariantsView[]> {
+    this.#called("variants", agent);
+    const variant = { name: "as-written", about: "", shared: false, share: 1, conversations: 0, scored: 0, costUsd: null, latencyMs: null };
+    return [{ agent: "alice", learnsFrom: "quality", variants: [variant] }];
+  }
+
+  async setVariant(agent: string, variant: string, runs: boolean): Promise<void> {
+    this.#called("setVariant", agent, variant, runs);
+  }
+
+  async paperMeasures(): Promise<PaperMeasures> {
+    return { contextScore: 0.5, handoffSuccess: 1, taskSuccess: 1 };
   }
 
   async drainWorker(id: string): Promise<{ readonly id: string; readonly state: string }> {

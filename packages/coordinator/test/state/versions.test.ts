@@ -1,9 +1,11 @@
 /** Several versions of a team at the same time: which one gets a task, and what happens to a version that has no workers or fails. */
+
 import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Member } from "../../src/rules/state/records.ts";
+import { versionScoreViews } from "../../src/api/views/score-view.ts";
+import type { Member, TaskRecord } from "../../src/rules/state/records.ts";
 import { digestOf } from "../../src/rules/state/registry.ts";
-import { placeOfTask, sidesFor } from "../../src/rules/state/version-choice.ts";
+import { sidesFor } from "../../src/rules/state/version-choice.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
 
 let state: MemoryState;
@@ -26,7 +28,8 @@ const leave = (worker: string): void => {
 };
 
 const takes = (task: string, agent = "alice"): readonly string[] => {
-  const { own, others } = sidesFor(state.tx, agent, task, member);
+  const unborn = { id: task, conversation: `conversation-of-${task}`, place: 1, step: null, steps: 0 } as TaskRecord;
+  const { own, others } = sidesFor(state.tx, agent, state.tx.task(task) ?? unborn, member);
   return [...own.map(({ id }) => id), ...others.map(({ id }) => `(${id})`)];
 };
 
@@ -51,14 +54,48 @@ describe("a new version", () => {
     expect(takes("t")).toEqual(["w2", "(w1)"]);
   });
 
-  it("gets its share of the tasks, and keeps them when the share grows", () => {
+  it("gets its share of the conversations, and keeps them when the share grows", () => {
     join("w2", "two", manifest(), { share: 0.1 });
     const tasks = Array.from({ length: 2_000 }, (_, i) => `t-${i}`);
     const first = tasks.filter((task) => takes(task)[0] === "w2");
     expect(first.length / tasks.length).toBeCloseTo(0.1, 1);
-    expect(takes(tasks.find((task) => placeOfTask(task) > 0.5) ?? "")).toEqual(["w1"]);
+    expect(takes(tasks.find((task) => !first.includes(task)) ?? "")).toEqual(["w1"]);
     expect(state.one({ type: "ShareVersion", version: "two", share: 0.5 }, at).outcome).toBe("ok");
     expect(first.every((task) => takes(task)[0] === "w2")).toBe(true);
+  });
+
+  it("with a share takes no task or conversation that has begun, and gives none away", () => {
+    const handoff = { next: { kind: "handoff", to: "alice" } } as const;
+    state.one(openTask("open", { assign: [pick(state, "open", 1, "alice", "w1")] }), at);
+    state.one(finished(state, "open", handoff), at);
+    state.one(openTask("first", { conversation: "c", assign: [pick(state, "first", 1, "alice", "w1")] }), at);
+    state.one(finished(state, "first"), at);
+    join("w2", "two", manifest(), { share: 0.999_999 });
+    state.one(openTask("second", { conversation: "c" }), at);
+    expect([takes("open"), takes("second"), takes("new")]).toEqual([["w1"], ["w1"], ["w2", "(w1)"]]);
+    state.one(openTask("new", { assign: [pick(state, "new", 1, "alice", "w2")] }), at);
+    const call = { task: "called", conversation: "of-called", input: "x", to: "alice", facts: {} };
+    const place = { task: "new", step: 1, member: 0, fence: fenceOf(state, "new"), n: 1 };
+    expect(state.one({ type: "EffectIntended", ...place, name: "call", inputDigest: "d", onDoubt: "sameKey", call }, at).outcome).toBe(
+      "ok",
+    );
+    state.one({ type: "ShareVersion", version: "two", share: 0.000_001 }, at);
+    expect([takes("new"), takes("called"), takes("newer")]).toEqual([["w2"], ["w2"], ["w1"]]);
+    state.one({ type: "ShareVersion", version: "two", share: 1 }, at);
+    expect(takes("second")).toEqual(["w2", "(w1)"]);
+  });
+
+  it("is compared with the previous one by conversations", () => {
+    join("w2", "two", manifest(), { share: 0.5 });
+    for (let i = 0; i < 120; i++) {
+      const [task, isNew] = [`t${i}`, i % 2 === 0];
+      state.one(openTask(task, { conversation: `c${i % 60}`, assign: [pick(state, task, 1, "alice", isNew ? "w2" : "w1")] }), at);
+      state.one(finished(state, task), at);
+      state.one({ type: "Feedback", task, quality: isNew ? 0.3 : 0.9, request: "r" }, at);
+    }
+    const [view] = versionScoreViews(state, "two", "one");
+    expect(view).toMatchObject({ name: "quality", conversations: 30, comparedWith: "one", comparison: "worse" });
+    expect(view?.difference?.mean).toBeCloseTo(-0.6);
   });
 
   it("keeps what was learned, and has its own figures beside those of the previous one", () => {
@@ -161,7 +198,8 @@ describe("a version whose steps fail at once", () => {
       fails(task, true);
       const waiting = state.tx.task(task)?.step?.members[0];
       expect(waiting).toMatchObject({ state: "waiting", retryAt: 0, forgiven: 1 });
-      if (waiting !== undefined) expect(sidesFor(state.tx, "alice", task, waiting).own.map(({ id }) => id)).toEqual(["w1"]);
+      if (waiting !== undefined)
+        expect(sidesFor(state.tx, "alice", state.tx.task(task) as TaskRecord, waiting).own.map(({ id }) => id)).toEqual(["w1"]);
     }
     expect(state.tx.rollout()).toMatchObject({
       current: "one",

@@ -6,12 +6,14 @@
  * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum over coordinators would be too high.
  * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those listed here. All others become `other`.
  */
+
 import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits, REFUSALS } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
 import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
 import { measureProcess } from "./event-loop-lag.ts";
+import { ScoreMetrics } from "./score-metrics.ts";
 
 /** 50 µs to 1 s covers a routing decision, an fsync and a commit. Anything longer is an outage, not a latency. */
 const LATENCY_BUCKETS_SECONDS: readonly number[] = [
@@ -101,6 +103,8 @@ export class Metrics {
     buckets: [...SHARE_BUCKETS],
     registers: [this.registry],
   });
+
+  readonly scores: ScoreMetrics = new ScoreMetrics(this.registry, FROM_LOG);
 
   readonly routeDecisions: AgentCounter<"reason">;
   readonly steps: AgentCounter<"outcome">;

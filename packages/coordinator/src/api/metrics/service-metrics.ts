@@ -14,6 +14,7 @@ export function serviceMetrics(metrics: Metrics): ServiceMetrics {
     },
     handoff: () => metrics.handoffs.inc(),
     refused: (refusal) => metrics.refusals.inc({ refusal }),
+    scored: (name, score, hasFailed) => metrics.scores.scored(name, score, hasFailed),
     effect: (outcome) => metrics.effects.inc(outcome),
     taskEnded: (status) => metrics.taskEnded(status as EndStatus),
     tasksRunning: (count) => metrics.tasksRunning.set(count),

@@ -21,7 +21,7 @@ export function openTasksBy(index: LiveIndex, groupOf: (id: string) => string | 
   const groups = new Map<string, OpenTasks>();
   for (const [id, task] of index.openTasks()) {
     const group = groupOf(id);
-    if (group === undefined) continue;
+    if (group === undefined || task.scores !== undefined) continue;
     const found = groups.get(group) ?? { open: 0, waiting: 0, parked: [] };
     groups.set(group, found);
     found.open++;

@@ -1,4 +1,5 @@
 /** What every view of a task has: how it stands, when it continues, and who called it. */
+
 import {
   type CallerView,
   type GoesOnView,
@@ -16,8 +17,9 @@ import { sleepsUntil } from "../../rules/state/conversation-order.ts";
 import { questions } from "../../rules/state/journal.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
+import { type OutcomeView, outcomeView } from "./score-view.ts";
 
-interface TaskSummary extends GoesOnView, Labels {
+interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly status: TaskStatus;
   readonly openedAt: string;
   readonly endedAt?: string;
@@ -43,6 +45,7 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
     ...goesOnView(task),
     ...labelsOf(task),
     ...(calledBy === undefined ? {} : { calledBy }),
+    ...outcomeView(state, task.id),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Compares the versions of the team for people: which workers run each one, its share of the tasks, and how its steps did. */
+
 import type { VersionView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
@@ -7,6 +8,7 @@ import type { StateReader } from "../../rules/state/state-reader.ts";
 import { versionOf } from "../../rules/state/version-choice.ts";
 import { figuresView } from "./agent-view.ts";
 import { Pace } from "./pace.ts";
+import { versionScoreViews } from "./score-view.ts";
 
 /** Newest first. Includes versions that no worker runs, as long as agents have statistics for them. */
 export async function versionViews(state: StateReader, index: LiveIndex): Promise<readonly VersionView[]> {
@@ -15,7 +17,10 @@ export async function versionViews(state: StateReader, index: LiveIndex): Promis
   const figures = await figuresOf(state);
   const { known, takenBack } = rollout;
   const ids = known.toReversed().filter((id) => state.version(id) !== undefined || figures.has(id) || id === takenBack?.version);
-  return ids.map((id) => versionView(state, index, rollout, id, figures.get(id)));
+  return ids.map((id, i) => {
+    const scores = versionScoreViews(state, id, (id === rollout.current ? rollout.before : undefined) ?? ids[i + 1]);
+    return { ...versionView(state, index, rollout, id, figures.get(id)), ...(scores.length === 0 ? {} : { scores }) };
+  });
 }
 
 function versionView(

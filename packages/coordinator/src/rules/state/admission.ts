@@ -1,9 +1,11 @@
 /** Decides whether a request opens a task: it may be known already, not fit the team, or have to wait. */
+
 import { aggregationOf, type CommandResult, limits, type OpenTask, type TaskOrder, utf8Length } from "@triad/protocol";
 import { refused } from "./application.ts";
 import { type Asker, candidatesFor, isOnlyForInternal, ONLY_INTERNAL, unreachable } from "./candidates.ts";
 import { isFree } from "./conversation-order.ts";
 import { deltaBytes } from "./facts.ts";
+import { SCORING_PREFIX } from "./score-records.ts";
 import type { StateReader } from "./state-reader.ts";
 import { unknownSkills } from "./unknown-skills.ts";
 
@@ -67,6 +69,8 @@ export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, 
   }
   const conversation = app.tx.conversation(command.conversation);
   const queue = conversation?.queue.length ?? 0;
+  if (conversation?.id.startsWith(SCORING_PREFIX) === true && app.tx.task(conversation.id)?.scores !== undefined)
+    return refused("TRIAD_BAD_REQUEST", `the conversation ${conversation.id} belongs to a score, and takes no tasks`);
   if (whenBusy === "reject" && conversation !== undefined && (queue > 0 || !isFree(app.tx, conversation))) {
     const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
     return refused("TRIAD_CONVERSATION_BUSY", message, { task: conversation.busy ?? conversation.queue[0] });

@@ -41,6 +41,9 @@ export type StateEvent =
   | { readonly kind: "team" }
   /** A new version of the team failed, and the previous one is active again. */
   | { readonly kind: "takenBack"; readonly version: string; readonly reason: string }
+  /** A task was rated, or one of its scores has its result. */
+  | { readonly kind: "scored"; readonly task: string; readonly name: string; readonly score: number | null; readonly hasFailed: boolean }
+  | { readonly kind: "variantStopped"; readonly agent: string; readonly variant: string; readonly reason: string }
   | { readonly kind: "worker"; readonly worker: string };
 
 export class Application {
@@ -57,6 +60,8 @@ export class Application {
   readonly over: { readonly task: string; readonly step?: number }[] = [];
   /** Tasks that have begun to undo a step. After the command, a person is asked if its agent is gone. */
   readonly undoing: string[] = [];
+  /** Ended tasks with their last events. After the command, they are scored. */
+  readonly ended: { readonly task: string; readonly sees: number }[] = [];
   private assigned = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {
@@ -106,7 +111,7 @@ export class Application {
 
   /** Records a numbered event for clients. Returns the task with its new event count. */
   tell(task: TaskRecord, event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">): TaskRecord {
-    if (this.rehearsal) return task;
+    if (this.rehearsal || task.scores !== undefined) return task;
     const n = task.events + 1;
     const record: TaskEventRecord = {
       step: 0,

@@ -1,6 +1,8 @@
 /** Assigns steps to workers, and takes assignments away. Fences are created only here. */
+
 import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { variantFor } from "./draws.ts";
 import { pinStart } from "./pinned-view.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "./records.ts";
 
@@ -67,8 +69,10 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
 
 function assignOne(app: Application, task: TaskRecord, member: Member, pick: Assignment): TaskRecord {
   const fence = app.nextFence();
+  const variant = variantFor(app, task, member, pick);
   const assigned: Member = {
-    ...member,
+    ...(member.variant === undefined ? member : withoutVariant(member)),
+    ...(variant === undefined ? {} : { variant }),
     state: "assigned",
     agent: pick.agent,
     start: member.start + 1,
@@ -95,6 +99,8 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Ass
     fence,
   });
 }
+
+const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
 
 /** The member that waits for its next start, or the reason why the step can't start again. */
 export type Released = { readonly member: Member } | { readonly unstable: TaskError };

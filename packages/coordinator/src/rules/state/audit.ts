@@ -39,7 +39,7 @@ function removeIfOld(app: Application, n: number): number {
   return n + 1;
 }
 
-const TARGETS = ["task", "conversation", "schedule", "key", "space", "worker", "version", "digest"] as const;
+const TARGETS = ["task", "conversation", "schedule", "key", "space", "worker", "version", "agent", "digest"] as const;
 
 function targetOf(command: Command): string {
   const fields: Readonly<Record<string, unknown>> = { ...command };

@@ -27,7 +27,7 @@ export function candidatesFor(app: { readonly tx: StateReader }, requires: Requi
 /** Returns why the asker can't name this agent, or undefined if it can. */
 export function unreachable(tx: StateReader, agent: string, asker: Asker): string | undefined {
   const manifest = tx.agent(agent)?.manifest;
-  if (manifest === undefined) return `the team has no agent "${agent}"`;
+  if (manifest === undefined || manifest.scores !== undefined) return `the team has no agent "${agent}"`;
   return manifest.internal === true && asker === "user" ? `agent "${agent}" is internal: only hand-offs and calls reach it` : undefined;
 }
 

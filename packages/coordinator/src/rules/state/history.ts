@@ -1,12 +1,12 @@
 /** The cluster's history: crashes, leaders, workers, deployments and settings. It has no texts of users, and keeps the last HISTORY_KEPT entries. */
-import { type CommandResult, type HistoryKind, limits, type NoteCluster } from "@triad/protocol";
+import { type AnyHistoryKind, type CommandResult, limits, type NoteCluster } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { HistoryRecord } from "./report-records.ts";
 import type { StateSource } from "./state-reader.ts";
 
 interface News {
-  readonly kind: HistoryKind;
+  readonly kind: AnyHistoryKind;
   readonly of: string;
   readonly detail?: string;
   /** If it happened before it was noted. */

@@ -1,8 +1,10 @@
 /** Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can take any more are ended. */
-import type { AgentManifest, SkillStatistics, TeamManifest } from "@triad/protocol";
+
+import { type AgentManifest, SCORING_AGENT, type SkillStatistics, type TeamManifest } from "@triad/protocol";
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { initialStatistics } from "../routing/statistics.ts";
 import type { Application } from "./application.ts";
+import { forgetVariants } from "./arms.ts";
 import { unservable } from "./candidates.ts";
 import { keys } from "./keys.ts";
 import type { AgentRecord, TaskRecord } from "./records.ts";
@@ -18,8 +20,10 @@ export interface Extra {
 /** @param manifest its alpha must have been checked against the bound already */
 export function install(app: Application, manifest: TeamManifest, digest: string, extras: readonly Extra[] = []): void {
   const { tx } = app;
-  const before = tx.team()?.agents ?? [];
-  const names = manifest.agents.map((agent) => agent.name);
+  // The scoring agent has a record, but is not among the team's agents. Only the current version has it.
+  const hadScores = tx.agent(SCORING_AGENT)?.manifest.scores !== undefined;
+  const before = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
+  const names = manifest.agents.flatMap(({ name, scores }) => (scores === undefined ? [name] : []));
   for (const agent of manifest.agents) {
     const declared = Object.hasOwn(manifest.prototypes, agent.name) ? (manifest.prototypes[agent.name] ?? []) : [];
     tx.put(keys.agent(agent.name), agentRecord(agent, declared, tx.agent(agent.name)));
@@ -46,7 +50,7 @@ export function install(app: Application, manifest: TeamManifest, digest: string
     ...(added.length === 0 ? {} : { extras: added }),
     ...(entry === undefined ? {} : { entry }),
   });
-  const stays = new Set([...names, ...added]);
+  const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
   endWhatIsGone(
     app,
     before.filter((name) => !stays.has(name)),
@@ -68,6 +72,7 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
 function endWhatIsGone(app: Application, gone: readonly string[]): void {
   for (const name of gone) {
     app.tx.remove(keys.agent(name));
+    forgetVariants(app, name);
     if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
   }
   for (const task of openTasks(app)) failIfGone(app, task, gone);

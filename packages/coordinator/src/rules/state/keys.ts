@@ -59,6 +59,14 @@ export const keys = {
   agents: "agent/",
   /** The texts that an agent has learned. Apart from its record, which every step rewrites. */
   lessons: (name: string): string => `lessons/${name}`,
+  /** What an agent has learned about its variants, and what the agents tell each other about those of the team. */
+  variants: (agent: string): string => `variants/${agent}`,
+  opinions: "opinions",
+  versionScores: (version: string): string => `vscores/${version}`,
+  /** A task's ratings, scores and variants. */
+  outcome: (task: string): string => `outcome/${task}`,
+  /** A conversation's variants, and the means of its scores. */
+  conversationTrial: (conversation: string): string => `trial/${conversation}`,
   /** One part of a team that is not complete yet. */
   stagedPart: (digest: string, part: number): string => `staged/${digest}/${padded(part)}`,
   /** How the tasks are shared between versions of the team. Absent while there was only one. */

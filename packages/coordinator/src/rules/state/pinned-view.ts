@@ -24,15 +24,16 @@ export interface PinnedView {
   facts(): Facts;
 }
 
-/** The view of a member of the task's open step. */
+/** The view of a member of the task's open step. A score sees the conversation of the scored task. */
 export function viewOf(tx: StateReader, task: TaskRecord, member: number): PinnedView {
-  const conversation = tx.conversation(task.conversation);
+  const scored = task.scores === undefined ? undefined : tx.task(task.scores.task);
+  const conversation = tx.conversation((scored ?? task).conversation);
   const own = task.step?.members[member];
   if (conversation === undefined || task.step === null || own === undefined) throw new Error(`task ${task.id} has no open step`);
   const { n } = task.step;
   // The journal outlives the member, so it has the number once there is an effect.
   const journal = own.start <= 1 ? undefined : tx.journal(task.id, n, member);
-  const pin = journal === undefined || journal.count === 0 ? own.sees : journal.sees;
+  const pin = task.scores?.sees ?? (journal === undefined || journal.count === 0 ? own.sees : journal.sees);
   const first = pin ?? conversation.events;
   const sees = journal?.redone ?? first;
   const answered = (task.answered ?? []).flatMap((seq) => (seq > sees ? [seq, seq + 1] : []));

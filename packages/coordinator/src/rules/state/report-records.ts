@@ -1,11 +1,11 @@
 /** Record types for what people ask about the past: the cluster's history, and sums of costs and errors. From level 2 on. */
-import type { HistoryKind, NoteCluster, UsageSums } from "@triad/protocol";
+import type { AnyHistoryKind, NoteCluster, UsageSums } from "@triad/protocol";
 
 export interface HistoryEntryRecord {
   /** From 1, without gaps. */
   readonly n: number;
   readonly at: number;
-  readonly kind: HistoryKind;
+  readonly kind: AnyHistoryKind;
   readonly of: string;
   readonly detail?: string;
 }

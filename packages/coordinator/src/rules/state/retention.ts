@@ -6,13 +6,16 @@
 
 import { type Body, spaceOf, type TranscriptEvent } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { voidOthers } from "./assignment.ts";
 import { removeJournals } from "./journal.ts";
 import { type DueKind, keys } from "./keys.ts";
 import { forgetRequests } from "./known-requests.ts";
 import type { ConversationRecord, DueRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
+import type { OutcomeRecord } from "./score-records.ts";
 import { dropStaged, isStagedDue } from "./staging.ts";
 import type { StateReader } from "./state-reader.ts";
 import { removeSteps } from "./step-pages.ts";
+import { countTask } from "./task-counts.ts";
 import { removeTaskEvents } from "./task-events.ts";
 import { isVersionDue } from "./version-choice.ts";
 
@@ -122,10 +125,29 @@ function removeEvents(app: Application, { id, events }: ConversationRecord): voi
   }
 }
 
+/** Removes the tasks that compute these scores, also those that still run. */
+export function removeScorings(app: Application, { scores }: OutcomeRecord): void {
+  for (const { task: id } of scores) {
+    const task = id === undefined ? undefined : app.tx.task(id);
+    if (task === undefined) continue;
+    if (task.phase !== "ended") {
+      if (task.step !== null) voidOthers(app, task.step, -1);
+      countTask(app, task, -1);
+      app.tx.remove(keys.open(task.id));
+    }
+    removeTask(app, task.id);
+  }
+}
+
 function removeTask(app: Application, id: string): void {
   const { tx } = app;
   const task = tx.task(id);
   if (task === undefined) return;
+  const outcome = tx.outcome(id);
+  if (outcome !== undefined) {
+    removeScorings(app, outcome);
+    tx.remove(keys.outcome(id));
+  }
   tx.remove(keys.task(id));
   unlistEnd(app, id, task.endedAt ?? 0);
   tx.remove(keys.input(id));
@@ -146,6 +168,7 @@ function removeTask(app: Application, id: string): void {
     return;
   }
   tx.remove(keys.conversation(conversation.id));
+  if (tx.conversationTrial(conversation.id) !== undefined) tx.remove(keys.conversationTrial(conversation.id));
   removeEvents(app, conversation);
   for (let k = 1; k <= (conversation.factChanges ?? 0); k++) tx.remove(keys.factChange(conversation.id, k));
   for (const prefix of [keys.facts, keys.contexts]) removeAll(app, prefix(conversation.id));

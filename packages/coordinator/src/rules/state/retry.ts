@@ -1,9 +1,11 @@
 /** Continues a failed task from the step in which it failed. What the step had done is recorded and not repeated. */
+
 import { type Assignment, type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
 import { unlistEnd } from "./retention.ts";
+import { unscore } from "./scoring.ts";
 import { spaceRefusal } from "./spaces.ts";
 import type { StateReader } from "./state-reader.ts";
 import { countTask } from "./task-counts.ts";
@@ -63,7 +65,9 @@ export function revived(app: Application, task: TaskRecord): TaskRecord {
   tx.put(keys.open(task.id), { openedAt: app.at });
   unlistEnd(app, task.id, endedAt);
   if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
-  return { ...rest, phase: "open", status: "running", endedAt: null, error: null };
+  const open: TaskRecord = { ...rest, phase: "open", status: "running", endedAt: null, error: null };
+  unscore(app, open);
+  return open;
 }
 
 /** Gives failed members all their attempts again. Those that were interrupted go on. */

@@ -10,6 +10,10 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
   const { tx } = app;
   const { status } = task;
   const meta = tx.meta();
+  if (task.scores !== undefined) {
+    tx.put(keys.meta, { ...meta, scorings: (meta.scorings ?? 0) + change });
+    return;
+  }
   tx.put(keys.meta, {
     ...meta,
     running: meta.running + change,

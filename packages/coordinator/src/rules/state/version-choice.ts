@@ -1,10 +1,11 @@
 /**
- * Decides which version of the team runs a step. A task belongs to the current version if a hash of its id is below that version's share. So no
- * record is needed, a task stays with its version while the share stays the same, and a larger share only adds tasks.
+ * Decides which version of the team runs a step. While the current version has only a share, a conversation stays with the version on which it began. A new one
+ * begins on the current version if a hash of its id is below that share. Called tasks go with their callers. No record is needed for any of this.
  */
 
 import { limits } from "@triad/protocol";
-import type { Member, WorkerRecord } from "./records.ts";
+import { keys } from "./keys.ts";
+import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, WorkerRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** The version that a worker runs. If the worker did not report it, a version with the same declarations. */
@@ -24,12 +25,48 @@ export function versionOfWorker(tx: StateReader, id: string): string | undefined
   return worker === undefined ? undefined : versionOf(tx, worker);
 }
 
-/** Hashes a task id to [0, 1), uniformly: FNV-1a, with the last bits mixed into the first. */
-export function placeOfTask(task: string): number {
+/** Hashes a text to [0, 1), uniformly: FNV-1a, with the last bits mixed into the first. */
+export function placeOf(text: string): number {
   let hash = 0x811c9dc5;
-  for (let i = 0; i < task.length; i++) hash = Math.imul(hash ^ task.charCodeAt(i), 0x01000193);
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x45d9f3b);
   return ((hash ^ (hash >>> 16)) >>> 0) / 0x100000000;
+}
+
+/** The task that was opened from outside, and that has called this one directly or through others. */
+export function rootOf(tx: StateReader, task: TaskRecord): TaskRecord {
+  const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
+  return caller === undefined ? task : rootOf(tx, caller);
+}
+
+/** The version that has run the task last. Undefined if none has begun it. */
+export function versionOfTask(tx: StateReader, { id, step, failedStep, steps }: TaskRecord): string | undefined {
+  const begun = (step ?? failedStep)?.members.find(({ worker }) => worker !== "");
+  return (begun === undefined ? undefined : versionOfWorker(tx, begun.worker)) ?? tx.step(id, steps)?.version;
+}
+
+/** Tasks before this one that are examined. Those that were cancelled in the queue have no version. */
+const EARLIER_TASKS = 4;
+
+/** The version that has run the task, its caller or its conversation so far. */
+function versionSoFar(tx: StateReader, task: TaskRecord): string | undefined {
+  const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
+  let version = versionOfTask(tx, task) ?? (caller === undefined ? undefined : versionSoFar(tx, caller));
+  for (let place = task.place - 1; version === undefined && place > Math.max(0, task.place - 1 - EARLIER_TASKS); place--) {
+    const earlier = tx.task((tx.get(keys.conversationTask(task.conversation, place)) as ConversationTaskRecord | undefined)?.task ?? "");
+    version = earlier === undefined ? undefined : versionOfTask(tx, earlier);
+  }
+  return version;
+}
+
+/** `isBound`: it has begun there, so it waits for that version rather than change to the other one. */
+function sideOf(tx: StateReader, rollout: RolloutRecord, task: TaskRecord): { readonly isNew: boolean; readonly isBound: boolean } {
+  // Both versions are scored by the same code.
+  if (task.scores !== undefined) return { isNew: true, isBound: true };
+  if (rollout.share === 1) return { isNew: true, isBound: false };
+  const soFar = versionSoFar(tx, task);
+  if (soFar !== undefined) return { isNew: soFar === rollout.current, isBound: true };
+  return { isNew: placeOf(`${rollout.current} ${task.conversation}`) < rollout.share, isBound: false };
 }
 
 /** Whether a version has been without workers for so long that it is dropped. */
@@ -54,16 +91,17 @@ export interface Sides {
  * The workers that may take a step of this agent. A change of versions never makes a step wait: if a version has no worker, the other one takes its
  * steps. A version that is being tried with a share of the tasks does not get more of them because the other version is busy.
  */
-export function sidesFor(tx: StateReader, agent: string, task: string, member: Member | undefined): Sides {
+export function sidesFor(tx: StateReader, agent: string, task: TaskRecord, member: Member | undefined): Sides {
   const up = tx.workers().filter((worker) => worker.state === "up");
   const rollout = tx.rollout();
   if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current)) return { own: up, others: [] };
   const able = up.filter((worker) => hasAgent(tx, versionOf(tx, worker), agent));
-  const isNew = placeOfTask(task) < rollout.share && !(rollout.trial !== undefined && failedIn(tx, rollout.current, member));
+  const wanted = sideOf(tx, rollout, task);
+  const isNew = wanted.isNew && !(rollout.trial !== undefined && task.scores === undefined && failedIn(tx, rollout.current, member));
   const side = isNew ? rollout.current : rollout.before;
   const own = able.filter((worker) => versionOf(tx, worker) === side);
   if (own.length === 0) return { own: able, others: [] };
-  return { own, others: isNew ? able.filter((worker) => versionOf(tx, worker) === rollout.before) : [] };
+  return { own, others: isNew && !wanted.isBound ? able.filter((worker) => versionOf(tx, worker) === rollout.before) : [] };
 }
 
 /** While a new version is unproven, a step that it failed is repeated by the previous one. */

@@ -173,7 +173,7 @@ function extrasOf(tx: Transaction, { id, manifest }: NewVersion): readonly Extra
     if (other.id === id) continue;
     for (const name of other.agents) {
       const agent = own.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
-      if (agent !== undefined) extras.set(name, agent);
+      if (agent !== undefined && agent.manifest.scores === undefined) extras.set(name, agent);
     }
   }
   return [...extras.values()];

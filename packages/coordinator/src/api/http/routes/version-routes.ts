@@ -12,7 +12,7 @@ import { versionView } from "../shapes/team.ts";
 
 const versionsSchema = z.object({ versions: z.array(versionView) });
 const shareSchema = z.strictObject({
-  share: z.number().gt(0).max(1).describe("Its share of the tasks. The version that had them before gets the rest."),
+  share: z.number().gt(0).max(1).describe("Its share of new conversations. The version that had them before gets the rest."),
 });
 
 export function registerVersionRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi): void {
@@ -35,7 +35,7 @@ export function registerVersionRoutes(server: FastifyInstance, commands: Command
     schema: {
       tags,
       operationId: "shareVersion",
-      summary: "Give a running version a share of the tasks.",
+      summary: "Give a running version a share of the conversations.",
       params: idParamsSchema,
       body: shareSchema,
       response: {

@@ -1,5 +1,5 @@
 /** The shapes of what concerns many tasks or a long time: open questions, changes of many tasks, costs, the history and logs. See tasks.ts. */
-import { HISTORY_KINDS, isId, limits } from "@triad/protocol";
+import { ALL_HISTORY_KINDS, isId, limits } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE } from "../request-rules.ts";
 import { labels, optional, time, whole } from "./parts.ts";
@@ -98,7 +98,7 @@ export const historyEntry = z
   .object({
     n: whole.describe("From 1, without gaps."),
     at: time,
-    kind: z.string().describe(`One of ${HISTORY_KINDS.join(", ")}. Later versions may add kinds.`),
+    kind: z.string().describe(`One of ${ALL_HISTORY_KINDS.join(", ")}. Later versions may add kinds.`),
     of: z.string().describe("The coordinator, worker, version or setting."),
     detail: optional(z.string()).describe("The leader's term, the version's share in percent, or the setting's value."),
   })

@@ -30,6 +30,10 @@ const moment = z
   .refine((text) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text)), "must be a time such as 2026-01-31T12:00:00Z")
   .meta({ pattern: "^\\d{4}-\\d\\d-\\d\\d" })
   .transform((text) => Date.parse(text));
+const bound = z
+  .string()
+  .regex(/^(?:0?\.\d{1,16}|0|1|1\.0+)$/, "must be a number from 0 to 1")
+  .transform(Number);
 const pageLength = z
   .string()
   .regex(/^[1-9]\d{0,2}$/, `must be a whole number from 1 to ${PAGE_MAX}`)
@@ -52,6 +56,12 @@ export const taskFilter = z.strictObject({
   refusal: z
     .exactOptional(z.enum([...REFUSALS, "any"]))
     .describe("A guardrail refused the message (`input`), the answer (`output`), or either (`any`)."),
+  score: z
+    .exactOptional(z.string().refine(isToken, "is not the name of a score").meta(tokenRule(limits.NAME_LENGTH_MAX)))
+    .describe("It has this score. Default with `below` or `above`: `quality`, its latest rating."),
+  below: z.exactOptional(bound).describe("The score is below this."),
+  above: z.exactOptional(bound).describe("The score is above this."),
+  variant: z.exactOptional(z.string().max(limits.NAME_LENGTH_MAX)).describe("One of its agents had this variant."),
   from: z.exactOptional(moment).describe("Opened at this time or later, ISO 8601."),
   to: z.exactOptional(moment).describe("Opened at this time or earlier, ISO 8601."),
   ...labelsSchema.shape,

@@ -3,9 +3,11 @@
  * `TaskView`. Later versions may add fields, but remove none. Answers are not checked at run time: a mistake here must not keep a coordinator from showing a
  * committed task.
  */
+
 import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, REFUSALS, TASK_STATUSES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
+import { ratingView, scoreView } from "./scores.ts";
 
 export const taskStatus = z.enum(TASK_STATUSES);
 export const requirements = z.record(z.string(), z.number());
@@ -38,6 +40,7 @@ export const routingDecision = z.object({
   candidates: z.array(candidateScore).describe("The best first, at most eight."),
   reason: routeReason,
   rule: routeRule,
+  replaces: optional(z.array(z.string())).describe("The agents that had the step before and failed for good. The router chose the first."),
   confidence,
   lessons: z.exactOptional(whole.describe("With `confidence`: how many texts the router had learned.")),
 });
@@ -154,6 +157,9 @@ export const taskSummarySchema = z.object({
   ...goesOnView.shape,
   ...labels,
   calledBy: optional(callerView),
+  scores: optional(z.record(z.string(), scoreView)).describe("By name. `quality` is its latest rating."),
+  ratings: optional(z.array(ratingView)).describe("Its last 8 ratings, oldest first."),
+  variants: optional(z.record(z.string(), z.string())).describe("The variant of each agent that has some, also in tasks that it called."),
 });
 
 export const taskView = z

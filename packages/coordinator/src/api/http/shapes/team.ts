@@ -1,7 +1,9 @@
 /** The shapes of answers about the team, its conversations and the cluster. See tasks.ts. */
+
 import { ALL_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
 import { facts, optional, time, whole } from "./parts.ts";
+import { versionScoreView } from "./scores.ts";
 import { candidateScore, confidence, requirements, routeReason, routeRule, taskStatus } from "./tasks.ts";
 
 export const transcriptEvent = z.object({
@@ -58,11 +60,12 @@ export const versionFiguresView = z.object({
 export const versionView = z
   .object({
     version: z.string().describe("Hash of the team's file, its imports and its declarations."),
-    share: z.number().describe("Its share of the tasks, from 0 to 1."),
+    share: z.number().describe("Its share of new conversations, from 0 to 1."),
     current: z.boolean(),
     workers: z.array(z.string()),
     running: whole.describe("Number of steps that its workers are running."),
     ...versionFiguresView.shape,
+    scores: optional(z.array(versionScoreView)).describe("Its scores and ratings. Each conversation counts once."),
     unproven: optional(
       z.literal(true).describe("None of its steps has succeeded yet. The previous version repeats steps that fail in this one."),
     ),

@@ -1,0 +1,47 @@
+/** Shows the scores of a task, and those of a version. */
+import {
+  comparisonOf,
+  differenceInterval,
+  meanInterval,
+  RATING_SCORE,
+  type ScoreView,
+  type TaskView,
+  type VersionScoreView,
+} from "@triad/protocol";
+import { iso } from "../../iso-time.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+
+export type OutcomeView = Pick<TaskView, "scores" | "ratings" | "variants">;
+
+export function outcomeView(state: StateReader, task: string): OutcomeView {
+  const outcome = state.outcome(task);
+  if (outcome === undefined) return {};
+  const { ratings, scores, draws } = outcome;
+  const all = [
+    ...ratings.slice(-1).map(({ quality }): [string, ScoreView] => [RATING_SCORE, { score: quality }]),
+    ...scores.map(({ name, score, ...rest }): [string, ScoreView] => [
+      name,
+      { score: score ?? null, ...rest, ...(score === undefined && { pending: true }) },
+    ]),
+  ];
+  return {
+    ...(all.length === 0 ? {} : { scores: Object.fromEntries(all) }),
+    ...(ratings.length === 0 ? {} : { ratings: ratings.map((rating) => ({ ...rating, at: iso(rating.at) })) }),
+    ...(draws.length === 0 ? {} : { variants: Object.fromEntries(draws.map(({ agent, variant }) => [agent, variant])) }),
+  };
+}
+
+/** By name. @param before the version to compare with */
+export function versionScoreViews(state: StateReader, version: string, before: string | undefined): readonly VersionScoreView[] {
+  const own = state.versionScores(version)?.scores ?? [];
+  const theirs = new Map(before === undefined ? [] : state.versionScores(before)?.scores);
+  return own
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([name, evidence]) => {
+      const score = meanInterval(evidence, own.length);
+      const other = theirs.get(name);
+      const difference = other && differenceInterval(evidence, other, own.length);
+      const compared = difference && before !== undefined ? { comparedWith: before, difference, comparison: comparisonOf(difference) } : {};
+      return score === undefined ? [] : [{ name, conversations: evidence.count, score, ...compared }];
+    });
+}

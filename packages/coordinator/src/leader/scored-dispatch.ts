@@ -1,0 +1,50 @@
+/** What the step that computes a score is told about the scored task, beside the conversation. */
+import { type DispatchBody, effectKind, SCORED_CALLS_MAX, type ScoredDispatch, TOOL_PREFIX } from "@triad/protocol";
+import type { EffectRecord, TaskRecord } from "../rules/state/records.ts";
+import type { StateReader } from "../rules/state/state-reader.ts";
+
+/** For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the dispatch fits a frame. */
+const CALLS_LENGTH_MAX = 48_000;
+const RESULT_LENGTH_MAX = 8_000;
+
+export function scoredOf(tx: StateReader, { scores }: TaskRecord): Partial<Pick<DispatchBody, "input" | "user" | "variant" | "scored">> {
+  const task = scores === undefined ? undefined : tx.task(scores.task);
+  if (scores === undefined || task?.phase !== "ended") return {};
+  const { id, error, refusal, user } = task;
+  const scored: ScoredDispatch = {
+    task: id,
+    status: task.status as ScoredDispatch["status"],
+    output: task.output ?? "",
+    ...(error === null ? {} : { error: { code: error.code, message: error.message } }),
+    ...(refusal === undefined ? {} : { refusal }),
+    ...workOf(tx, task),
+    costUsd: task.usage?.costUsd ?? 0,
+    durationMs: Math.max(0, (task.endedAt ?? 0) - task.openedAt),
+  };
+  return { input: tx.input(id)?.input ?? "", ...(user === undefined ? {} : { user }), variant: scores.name, scored };
+}
+
+/** Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are not among them. */
+function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
+  const agents: string[] = [];
+  const calls: ScoredDispatch["calls"][number][] = [];
+  let room = task.strategy.kind === "single" ? CALLS_LENGTH_MAX : 0;
+  for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {
+    const agent = n > task.steps ? task.failedStep?.members[0]?.agent : tx.step(task.id, n)?.agent;
+    if (agent == null) continue;
+    if (agents[0] !== agent) agents.unshift(agent);
+    for (const effect of room > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
+      if (effectKind(effect).work !== "deed" || effect.undoes !== undefined) continue;
+      const call = callOf(agent, effect);
+      room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
+      if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
+    }
+  }
+  return { agents, calls };
+}
+
+function callOf(agent: string, { name, input = "", outcome }: EffectRecord): ScoredDispatch["calls"][number] {
+  const call = { agent, name: name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name, input };
+  if (outcome?.kind !== "returned") return { ...call, error: outcome?.error.message ?? "it has no result" };
+  return { ...call, result: (outcome.body?.head ?? outcome.value).slice(0, RESULT_LENGTH_MAX).toWellFormed() };
+}

@@ -1,0 +1,92 @@
+/**
+ * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's section 4.4). It stays the same step, so the other agent sees
+ * the whole conversation, and guardrails check it as before.
+ *
+ * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
+ * - R2: An agent that has called anything but a model since it got the task is not replaced, because the other one could call it again.
+ * - R3: The other agent is one that the router could have chosen for a user's request.
+ */
+import { type AgentManifest, effectKind, ROUTING_AGENT, type RoutingDecision, type TaskError, withoutTexts } from "@triad/protocol";
+import type { Application } from "./application.ts";
+import { ableAgents, neededSkills } from "./candidates.ts";
+import { keys } from "./keys.ts";
+import type { Member, OpenStep, TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** If so many fail at one step, the task is the cause. */
+const REPLACEMENTS_MAX = 2;
+/** An agent with more rounds than this has called tools. */
+const ROUNDS_EXAMINED = 16;
+
+/** The task whose step waits for the other agent, or undefined if it must fail. */
+export function withReplacement(app: Application, task: TaskRecord, failed: Member, error: TaskError): TaskRecord | undefined {
+  const { tx } = app;
+  const { step } = task;
+  const manifest = tx.agent(failed.agent ?? "")?.manifest;
+  if (step === null || manifest?.failover !== true || task.strategy.kind !== "single" || error.code === "TRIAD_BUDGET_EXCEEDED")
+    return undefined;
+  const choice = choiceOf(tx, task, step, failed);
+  if (choice === undefined || failed.routing === null) return undefined;
+  const replaces = [...(failed.routing.replaces ?? choice.replaces ?? []), manifest.name];
+  const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
+  if (agent === undefined) return undefined;
+  // The other agent must not get this one's answers.
+  for (const effect of tx.effects(task.id, step.n, 0))
+    if (effect.outcome !== null && effectKind(effect).work === "model")
+      tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
+  const member: Member = {
+    ...failed,
+    ...{ agent, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "retry", losses: 0 },
+    ...{ attempt: failed.attempt + 1, forgiven: failed.attempt, routing: { ...failed.routing, replaces } },
+  };
+  return { ...task, step: { ...step, named: step.named === null ? null : agent, members: [member] } };
+}
+
+/** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
+function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Member): RoutingDecision | undefined {
+  let { routing } = failed;
+  for (let n = open.n; n > open.n - ROUNDS_EXAMINED; n--) {
+    if (!tx.effects(task.id, n, 0).every((effect) => ["model", "note"].includes(effectKind(effect).work ?? ""))) return undefined;
+    const before = tx.step(task.id, n - 1);
+    if (before?.outcome === "continue") routing = before.routing;
+    else if (routing === null || routing.reason === "fallback") return undefined;
+    else if (routing.reason !== "named") return routing;
+    // The routing agent hands off by name.
+    else return before?.agent === ROUTING_AGENT ? { ...routing, candidates: before.routing.candidates } : undefined;
+  }
+  return undefined;
+}
+
+/** By the cosine of the declared capabilities. If the agent declares none, the router's next choice for the text. */
+function mostAlike(
+  tx: StateReader,
+  failed: AgentManifest,
+  step: OpenStep,
+  choice: RoutingDecision,
+  tried: readonly string[],
+): string | undefined {
+  const skills = neededSkills(step.requires ?? {});
+  const manifestsOf = (names: readonly string[]): readonly AgentManifest[] => names.flatMap((name) => tx.agent(name)?.manifest ?? []);
+  // R3
+  const noTexts = new Set(skills.length > 0 ? [] : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name));
+  const able = ableAgents(tx, skills, "user").filter((name) => !tried.includes(name) && !noTexts.has(name));
+  if (Object.keys(failed.capabilities).length === 0) return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
+  let best: { readonly name: string; readonly likeness: number } | undefined;
+  for (const { name, capabilities } of manifestsOf(able)) {
+    const likeness = likenessOf(failed.capabilities, capabilities);
+    // Of equal ones, the first is the best at the required skills.
+    if (likeness > (best?.likeness ?? 0) * (1 + 1e-9)) best = { name, likeness };
+  }
+  return best?.name;
+}
+
+/** The square of the cosine, apart from a factor that is the same for every `other`. */
+function likenessOf(own: AgentManifest["capabilities"], other: AgentManifest["capabilities"]): number {
+  let [dot, square] = [0, 0];
+  for (const skill of Object.keys(other).sort()) {
+    const quality = other[skill] ?? 0;
+    square += quality * quality;
+    if (Object.hasOwn(own, skill)) dot += quality * (own[skill] ?? 0);
+  }
+  return square === 0 ? 0 : (dot * dot) / square;
+}

@@ -1,0 +1,111 @@
+/**
+ * P of the paper: for each variant of an agent, the gain that the agent believes it brings. Equation 4 moves it towards the measured gain and towards the
+ * opinion of the neighbours. The shares of the conversations follow from it. docs/internals/theory.md has the formulas.
+ */
+import { type Evidence, latest, WINDOW } from "./evidence.ts";
+
+export interface Belief {
+  readonly evidence: Evidence;
+  /** P. */
+  readonly gain: number;
+  readonly isStopped: boolean;
+  /** What the other agents with this variant know: the number of their scores, and the sum of their P, each times its number. */
+  readonly neighbours: readonly [count: number, gains: number];
+}
+
+/** Of one score. */
+const VARIANCE = 0.2;
+/** Before any score, a variant is believed to be as good as the others, as firmly as by this many scores. */
+const ALONE = 8;
+/** The neighbours count like at most this many scores of one's own. */
+const NEIGHBOURS = 16;
+/** The weights of a step add up to 1, so L is at most 2. This is below 1/(2L). */
+export const ALPHA = 0.24;
+const ROUNDS = 4;
+/** 1 would be Thompson sampling, which tries more than pays. */
+const BOLDNESS = 0.45;
+/** One conversation in twenty gets the prompt as written, and another one the variant with the fewest scores. */
+const KEPT = 0.05;
+/** A variant that was good for long must not live on that. Its mean counts as at most this far above that of its last scores. */
+const ABOVE_RECENT = 0.05;
+
+function measured(evidence: Evidence): number {
+  if (evidence.count === 0) return 0;
+  const mean = evidence.sum / evidence.count;
+  const recent = evidence.count > WINDOW ? latest(evidence) : evidence;
+  return recent.count === 0 ? mean : Math.min(mean, recent.sum / recent.count + ABOVE_RECENT);
+}
+
+/** The neighbours can't count for more than they have seen. */
+const trustOf = ({ neighbours: [count] }: Belief): number => (NEIGHBOURS * count) / (NEIGHBOURS + count);
+
+/** P after some steps of equation 4. */
+export function advanced(beliefs: readonly Belief[]): readonly number[] {
+  const means = beliefs.map(({ evidence }) => measured(evidence));
+  let gains = beliefs.map(({ gain }) => gain);
+  for (let round = 0; round < ROUNDS; round++) {
+    // A gain is the distance from the agent's own level, so that agents with easy and with hard tasks can agree on it.
+    let [level, all] = [0, 0];
+    for (const [k, { evidence }] of beliefs.entries()) {
+      level += evidence.count * (means[k]! - gains[k]!);
+      all += evidence.count;
+    }
+    gains = gains.map((gain, k) => {
+      const belief = beliefs[k]!;
+      const { count } = belief.evidence;
+      const trust = trustOf(belief);
+      const doubt = ALONE * (1 - trust / NEIGHBOURS) * (1 - trust / NEIGHBOURS);
+      const own = count === 0 ? 0 : count * (means[k]! - level / all);
+      const theirs = trust === 0 ? 0 : (trust * belief.neighbours[1]) / belief.neighbours[0];
+      return gain + ALPHA * ((own + theirs) / (count + trust + doubt) - gain);
+    });
+  }
+  return gains;
+}
+
+/** The share of new conversations that each variant gets. The first is the prompt as written, which is never stopped. */
+export function sharesOf(beliefs: readonly Belief[]): readonly number[] {
+  const running = beliefs.filter(({ isStopped }) => !isStopped);
+  const chances = chancesOf(running);
+  const total = chances.reduce((sum, chance) => sum + chance, 0);
+  const fewest = Math.min(...running.map(({ evidence }) => evidence.count));
+  const least = running.filter(({ evidence }) => evidence.count === fewest);
+  return beliefs.map((belief, k) => {
+    if (belief.isStopped) return 0;
+    const kept = (k === 0 ? KEPT : 0) + (least.includes(belief) ? KEPT / least.length : 0);
+    return kept + ((1 - 2 * KEPT) * chances[running.indexOf(belief)]!) / total;
+  });
+}
+
+/** The middles of twelve parts of the normal distribution that are equally likely. */
+const QUANTILES = [-1.732, -1.15, -0.812, -0.549, -0.319, -0.105, 0.105, 0.319, 0.549, 0.812, 1.15, 1.732];
+
+/** Proportional to each one's chance of being the best. */
+function chancesOf(beliefs: readonly Belief[]): readonly number[] {
+  const widths = beliefs.map((belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + Math.max(ALONE, trustOf(belief)))));
+  return beliefs.map(({ gain }, k) => {
+    let chance = 0;
+    for (const quantile of QUANTILES) {
+      const drawn = gain + quantile * widths[k]!;
+      let wins = 1;
+      for (let j = 0; j < beliefs.length; j++) if (j !== k) wins *= normalBelow((drawn - beliefs[j]!.gain) / widths[j]!);
+      chance += wins;
+    }
+    return chance;
+  });
+}
+
+/** The normal distribution function, to 0.00025 (Abramowitz and Stegun, 26.2.18). */
+function normalBelow(z: number): number {
+  const x = z < 0 ? -z : z;
+  const base = 1 + x * (0.196854 + x * (0.115194 + x * (0.000344 + x * 0.019527)));
+  const tail = 0.5 / (base * base * base * base);
+  return z < 0 ? tail : 1 - tail;
+}
+
+/** The square root of a number in (0, 1), by Heron's method. */
+function rootOf(square: number): number {
+  let root = 1;
+  for (let next = (1 + square) / 2; next < root; next = (root + square / root) / 2) root = next;
+  return root;
+}

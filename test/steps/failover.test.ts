@@ -1,0 +1,81 @@
+/** An agent that fails for good is replaced, if the router had chosen it and nothing can happen twice by that. */
+import { expect, it } from "vitest";
+import { z } from "zod";
+import {
+  type AgentConfig,
+  type AnyTeamConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type Turn,
+} from "../../packages/agent-worker/src/index.ts";
+import { testConversation } from "../../packages/agent-worker/src/testing.ts";
+
+const works = (turn: Turn) => turn.finish({ output: turn.agent });
+const fails = (): never => {
+  throw new Error("the model is retired");
+};
+const agent = (name: string, capabilities: Record<string, number>, more: Partial<AgentConfig> = {}) =>
+  defineAgent({ name, prompt: { template: "{{input:text}}" }, capabilities, step: works, ...more });
+const usual = (more: Partial<AgentConfig> = {}) => agent("usual", { translate: 0.99, law: 0.9 }, { step: fails, ...more });
+const spare = agent("spare", { translate: 0.3 });
+const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
+  defineTeam({ name: "desk", failover: true, agents, ...more });
+const TRANSLATE = { requires: { translate: 1 } };
+
+it("gives the step to the agent whose capabilities are most alike, and then to the next", async () => {
+  const alike = agent("alike", { translate: 0.2, law: 0.2 });
+  const run = (agents: AnyTeamConfig["agents"]) => testConversation(teamOf(agents)).say("Good day", TRANSLATE);
+  expect(await run([usual(), spare, alike, agent("lawyer", { law: 0.9 })])).toMatchObject({ status: "completed", output: "alike" });
+  expect(await run([usual(), spare, { ...alike, step: fails }])).toMatchObject({ status: "completed", output: "spare" });
+  expect(await run([usual(), { ...spare, step: fails }])).toMatchObject({ status: "failed" });
+});
+
+it.each<[string, AnyTeamConfig["agents"], Partial<AnyTeamConfig>, object]>([
+  ["the team has not asked for it", [usual(), spare], { failover: false }, TRANSLATE],
+  ["the request named the agent", [usual(), spare], {}, { to: "usual" }],
+  ["it is the team's entry", [usual(), spare], { entry: "usual" }, {}],
+  ["the other one is internal", [usual(), { ...spare, internal: true }], {}, TRANSLATE],
+  ["the other one gets no texts, because only the first has examples", [usual({ examples: ["Good day"] }), spare], {}, {}],
+  [
+    "no other one has anything in common",
+    [usual({ examples: ["Good day"] }), agent("cook", { cook: 1 }, { examples: ["Boil an egg"] })],
+    {},
+    {},
+  ],
+])("lets the task fail if %s", async (_why, agents, more, options) => {
+  expect(await testConversation(teamOf(agents, more)).say("Good day", options)).toMatchObject({ status: "failed", agent: "usual" });
+});
+
+it("lets the task fail and undo its work, if the agent has called something", async () => {
+  const outside: string[] = [];
+  const pay = async (turn: Turn) => turn.effect("pay", {}, () => outside.push("paid"), { undo: () => outside.push("undone") });
+  const team = teamOf([usual({ step: (turn) => pay(turn).then(fails) }), { ...spare, step: (turn) => pay(turn).then(() => works(turn)) }]);
+  expect((await testConversation(team).say("Good day", TRANSLATE)).status).toBe("failed");
+  expect(outside).toEqual(["paid", "undone"]);
+});
+
+it("checks the message again, so that a guardrail that throws lets nothing pass", async () => {
+  const reply = await testConversation(teamOf([usual(), spare], { guardrails: [fails] })).say("Good day", TRANSLATE);
+  expect(reply.status).toBe("failed");
+});
+
+const refund = defineTool({ description: "Pays back.", inputSchema: z.object({}), execute: () => "paid" });
+const instructed = (output?: z.ZodType) =>
+  teamOf(
+    [
+      defineAgent({ name: "usual", instructions: "A", examples: ["Refund my order"], tools: { refund }, ...(output && { output }) }),
+      defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"] }),
+    ],
+    { model: "openai:any" },
+  );
+
+it("takes the router's next choice for a text, also after rounds without tools, and asks its model anew", async () => {
+  const chat = testConversation(instructed(z.object({ ok: z.boolean() })), { model: (_request, { agent: name }) => `words of ${name}` });
+  expect(await chat.say("Refund my order")).toMatchObject({ status: "completed", output: "words of spare", agents: ["usual", "spare"] });
+});
+
+it("does not replace an agent that has called a tool in an earlier round", async () => {
+  const chat = testConversation(instructed(), { model: [{ calls: [{ name: "refund", input: {} }] }] });
+  expect(await chat.say("Refund my order")).toMatchObject({ status: "failed", agents: ["usual"] });
+});
