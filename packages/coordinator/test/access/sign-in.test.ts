@@ -58,6 +58,22 @@ function token(claims: Readonly<Record<string, unknown>> = {}, key = first): Pro
   return new SignJWT(all).setProtectedHeader({ alg: "ES256", kid: key.id }).sign(key.secret);
 }
 
+describe("a token for the MCP server", () => {
+  const [local, mcpUrl] = ["http://127.0.0.1:7070/mcp", "https://triad.example.com/mcp"];
+  it.each([
+    [local, {}, [local], true],
+    [local, {}, undefined, false],
+    [mcpUrl, {}, [local], false],
+    [mcpUrl, { mcpUrl }, [local], true],
+    [mcpUrl, { mcpUrl }, undefined, false],
+    [local, { mcpUrl }, [local], false],
+    ["triad", { mcpUrl }, [local], false],
+  ])("that another client got for %s, with %j, at %j: %s", async (aud, options, at, isValid) => {
+    const caller = signIn(options).people.callerOf(await token({ aud, azp: "connector" }), at);
+    expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" });
+  });
+});
+
 describe("a person's token", () => {
   it.each([
     ["an e-mail address", { email: "anna@example.com", email_verified: true }, "anna@example.com"],

@@ -46,7 +46,7 @@ export interface GuardOptions {
   readonly clock: Pick<Clock, "wallMs">;
   readonly hasLeader: () => boolean;
   /** Checks the tokens of people. Absent if they can't sign in. */
-  readonly signIn?: { callerOf(token: string): Promise<Caller> } | undefined;
+  readonly signIn?: { callerOf(token: string, local?: readonly string[]): Promise<Caller> } | undefined;
 }
 
 export class Guard {
@@ -63,15 +63,15 @@ export class Guard {
     return this.token !== undefined;
   }
 
-  /** @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf` */
-  async callerOf(authorization: string | undefined): Promise<Caller> {
+  /** @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`, which also explains `local` */
+  async callerOf(authorization: string | undefined, local?: readonly string[]): Promise<Caller> {
     const secret = BEARER.exec(authorization ?? "")?.[1];
     const digest = secret === undefined ? undefined : digestOfSecret(secret);
     // Digests have a fixed length, so the time of the comparison reveals neither the token nor its length.
     if (this.token !== undefined && digest !== undefined && timingSafeEqual(Buffer.from(digest), Buffer.from(this.token))) return THE_OWNER;
     if (secret?.startsWith(KEY_PREFIX) === true && digest !== undefined) return this.holderOf(digest);
     const { signIn } = this.options;
-    if (signIn !== undefined && secret !== undefined && SIGNED.test(secret)) return signIn.callerOf(secret);
+    if (signIn !== undefined && secret !== undefined && SIGNED.test(secret)) return signIn.callerOf(secret, local);
     if (this.token === undefined) return ANYBODY; // Follows G2.
     throw new TriadError("TRIAD_UNAUTHORIZED");
   }

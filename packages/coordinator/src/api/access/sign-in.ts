@@ -4,6 +4,7 @@
  * I1: The provider is asked only for its addresses and its keys. While it does not answer, the known keys stay in use, so that whoever has signed in can go on.
  * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is refused. Otherwise a forgotten claim would show all spaces.
  * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that other applications get, and those must not act as their users.
+ * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only there.
  */
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
 import { createRemoteJWKSet, errors, type JWTPayload, type JWTVerifyGetKey, jwtVerify } from "jose";
@@ -20,6 +21,8 @@ export interface SignInOptions {
   readonly rightsClaim: string;
   /** If absent, people see all spaces. */
   readonly spaceClaim?: string;
+  /** The address of the MCP server as its clients know it. If absent, only its addresses on loopback count. */
+  readonly mcpUrl?: string;
 }
 
 /** Clocks of the provider and of this machine may differ by this much. */
@@ -72,20 +75,26 @@ export class SignIn {
     return (await this.known()).provider;
   }
 
-  /** @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, TRIAD_SIGN_IN_UNAVAILABLE */
-  async callerOf(token: string): Promise<Caller> {
+  /**
+   * @param local the MCP server's addresses on loopback, if the request goes to that server
+   * @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, TRIAD_SIGN_IN_UNAVAILABLE
+   */
+  async callerOf(token: string, local?: readonly string[]): Promise<Caller> {
     const { keys } = await this.known();
     const now = this.clock.wallMs();
     if (now - this.keysReadAt > KEYS_MS) {
       this.keysReadAt = now;
       void keys.reload().catch((error: unknown) => this.warn(`the keys of ${this.options.issuer} can't be read: ${reasonOf(error)}`)); // Follows I1.
     }
-    const { issuer, clientId: audience } = this.options;
+    const { issuer, clientId, mcpUrl } = this.options;
+    const servers = local === undefined || mcpUrl === undefined ? (local ?? []) : [mcpUrl];
+    const audience = [clientId, ...servers];
     const keyOf: JWTVerifyGetKey = (header, input) => keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
     const rules = { issuer, audience, clockTolerance: SKEW_SECONDS, currentDate: new Date(now), requiredClaims: ["exp", "sub"] };
     const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) => Promise.reject(refusalOf(error)));
-    if (!wasIssuedTo(audience, payload))
-      throw new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: it was not issued to the client "${audience}".`);
+    const isForServer = [payload.aud ?? []].flat().some((one) => servers.includes(one)); // Follows I4.
+    if (!isForServer && !wasIssuedTo(clientId, payload))
+      throw new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: it was not issued to the client "${clientId}".`);
     const { sub: subject = "", exp = 0 } = payload;
     return { ...this.personOf(payload), subject, until: Math.min(Math.floor(exp * 1_000), TIME_MAX) };
   }

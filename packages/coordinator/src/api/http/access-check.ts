@@ -8,6 +8,7 @@
 import { idIn, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from "fastify";
 import { allows, type Caller, type Guard, THE_OWNER } from "../access/guard.ts";
+import { originsOf } from "./cluster-origins.ts";
 
 declare module "fastify" {
   interface FastifyContextConfig {
@@ -44,7 +45,9 @@ export function needsOf({ url, config: { open, right, inSpaces = false } = {} }:
 export async function checkAccess(request: FastifyRequest, guard: Guard): Promise<void> {
   const { config, url } = request.routeOptions;
   if (config.open === true) return;
-  const caller = await guard.callerOf(request.headers.authorization);
+  // The sender chooses the Host header, so it can't say for which server a token must be.
+  const local = url === "/mcp" ? originsOf([`http://127.0.0.1:${request.socket.localPort}`]).map((origin) => origin + url) : undefined;
+  const caller = await guard.callerOf(request.headers.authorization, local);
   request.caller = caller;
   const needs = request.is404 ? undefined : needsOf({ url, config });
   if (needs === undefined) return;

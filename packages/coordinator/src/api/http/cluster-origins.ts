@@ -10,6 +10,7 @@ import { ADVICE } from "./origin-check.ts";
 import { quoted } from "./problems.ts";
 
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost", "[::1]"] as const;
+const EXPOSED = "retry-after, mcp-session-id, www-authenticate";
 /** How long a browser may cache the answer to a preflight request, in seconds. */
 const PREFLIGHT_SECONDS = 600;
 
@@ -40,7 +41,7 @@ export function allowOrigins(server: FastifyInstance, origins: () => readonly st
       const message = `A page from ${quoted(origin)} must not send requests here. ${ADVICE}`;
       throw new TriadError("TRIAD_ORIGIN_REFUSED", message);
     }
-    const headers = { "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": "retry-after" };
+    const headers = { "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": EXPOSED };
     reply.headers(headers);
     // An event stream writes its headers without fastify.
     for (const [name, value] of Object.entries(headers)) reply.raw.setHeader(name, value);
@@ -48,7 +49,8 @@ export function allowOrigins(server: FastifyInstance, origins: () => readonly st
     reply.headers({
       "access-control-allow-methods": "GET, POST, DELETE",
       "access-control-allow-headers":
-        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-user",
+        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-user, triad-purpose, " +
+        "a2a-version, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id",
       "access-control-max-age": String(PREFLIGHT_SECONDS),
     });
     return reply.code(204).send();
