@@ -36,6 +36,9 @@ catalogs:
     '@modelcontextprotocol/sdk':
       specifier: 1.32.3
       version: 1.32.3
+    '@modelcontextprotocol/server':
+      specifier: 2.6.0
+      version: 2.6.0
     '@nats-io/transport-node':
       specifier: 3.4.0
       version: 3.4.0
@@ -176,6 +179,9 @@ importers:
       '@fastify/swagger':
         specifier: 9.9.3
         version: 9.9.3
+      '@modelcontextprotocol/server':
+        specifier: 2.6.0
+        version: 2.6.0
       '@nats-io/transport-node':
         specifier: 3.4.0
         version: 3.4.0
@@ -380,6 +386,9 @@ importers:
       '@fastify/swagger':
         specifier: 'catalog:'
         version: 9.9.3
+      '@modelcontextprotocol/server':
+        specifier: 'catalog:'
+        version: 2.6.0
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
@@ -413,6 +422,9 @@ importers:
       devalue:
         specifier: 'catalog:'
         version: 6.0.4
+      eventsource-parser:
+        specifier: 'catalog:'
+        version: 3.1.1
       fastify:
         specifier: 'catalog:'
         version: 5.12.8
@@ -957,6 +969,10 @@ packages:
     peerDependenciesMeta:
       '@cfworker/json-schema':
         optional: true
+
+  '@modelcontextprotocol/server@2.6.0':
+    resolution: {integrity: sha512-pNAHpwuJ7EhB70XxG3EQOiRSe7/LMA70OaHzK38xnoUaSl/tVxTlqE2OR3fHDcwJsPyS6wNqLMlT4pvWiG7iFg==}
+    engines: {node: '>=20'}
 
   '@msgpackr-extract/msgpackr-extract-darwin-arm64@3.0.7':
     resolution: {integrity: sha512-2zPHLn+MuGJ6GP/5jDrwa9Jy0CI+D3Ibpvopf5SFfmc1G9gdofR4uB7YrJAAp4vodn/7iDOciyv8bgkRPLw7cA==}
@@ -3182,6 +3198,12 @@ snapshots:
       zod-to-json-schema: 3.25.2(zod@4.6.7)
     transitivePeerDependencies:
       - supports-color
+
+  '@modelcontextprotocol/server@2.6.0':
+    dependencies:
+      '@modelcontextprotocol/core': 2.6.0
+      '@opentelemetry/api': 1.9.1
+      zod: 4.6.7
 
   '@msgpackr-extract/msgpackr-extract-darwin-arm64@3.0.7':
     optional: true

@@ -7,6 +7,7 @@ import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { frameworks } from "./frameworks.ts";
 import { judges } from "./judges.ts";
+import { mcpConformance } from "./mcp-conformance.ts";
 import { openWebUi } from "./open-webui.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
 import { realModel, tarballs } from "./tarballs.ts";
@@ -139,5 +140,6 @@ export const PARTS: readonly Part[] = [
   frameworks,
   chatExample,
   openWebUi,
+  mcpConformance,
   acceptance,
 ];

@@ -20,6 +20,8 @@ const KEYS = {
 
 interface Settings {
   readonly mcpModelApproves?: boolean;
+  readonly mcpStrict?: boolean;
+  readonly signIn?: NonNullable<Parameters<typeof startOneProcess>[0]["signIn"]>;
   /** A file in teams/. */
   readonly team?: string;
 }

@@ -19,7 +19,12 @@ const REQUESTS: Readonly<Record<string, (text: string) => readonly [path: string
 async function begin(house: House, kind: string, signal: AbortSignal | null = null): Promise<{ input: string; over: Promise<void> }> {
   const input = house.input();
   const [path, body] = REQUESTS[kind]?.(input) ?? [];
-  const init = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body), signal };
+  const init = {
+    method: "POST",
+    headers: { "content-type": "application/json", accept: "application/json, text/event-stream" },
+    body: JSON.stringify(body),
+    signal,
+  };
   const read = house
     .fetchWith(house.keys.full)(`${house.url}${path}`, init)
     .then((response) => response.text());

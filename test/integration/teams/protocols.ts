@@ -1,5 +1,5 @@
 /** Agents for the tests of other protocols. None needs a model. */
-import { appendFileSync, existsSync } from "node:fs";
+import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
 import { z } from "zod";
@@ -18,6 +18,12 @@ const pay = (turn: Turn): Promise<void> => turn.effect("pay", {}, () => appendFi
 export const protocols = {
   name: "protocols",
   agents: [
+    defineAgent({
+      name: "greeter",
+      description: "Says hello.",
+      prompt: { template: "" },
+      step: (turn) => turn.finish({ output: "Hello." }),
+    }),
     agent("memory", (turn) => (JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?")),
     // It answers everybody alike, so that its answers don't tell chats apart.
     agent("clerk", async (turn) => (turn.input.startsWith("Close") ? `Noted: ${await turn.ask("Sure?", { inChat: true })}` : "Hello.")),
@@ -58,6 +64,7 @@ export const protocols = {
     // It ends once the file exists that the input names.
     agent("sleeper", async (turn) => {
       turn.emit("Soon");
+      await turn.effect("begin", {}, () => writeFileSync(`${turn.input}.begun`, ""));
       while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
       return "Awake.";
     }),

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { maxPayloadError, TriadError, takesFrames } from "@triad/protocol/words";
 import { resolveSettings } from "../configuration.ts";
-import { mcpModelApproves } from "../mcp-model-approves.ts";
+import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { mintPasswords } from "../nats/nats-access.ts";
 import { probeNats, shownNatsUrl } from "../nats/nats-probe.ts";
 import { chooseNatsPort, findNatsServer } from "../nats/nats-server.ts";
@@ -49,7 +49,7 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
     );
   }
   signInOptions(settings.token); // read by the coordinators, but a mistake in it must be reported here
-  resolveSettings({ mcpModelApproves }, { flags: {}, env: process.env, file: {} }); // the same
+  resolveSettings({ mcpModelApproves, mcpStrict }, { flags: {}, env: process.env, file: {} }); // the same
   if (!existsSync(settings.team)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${settings.team}`);
   if (statSync(files.dataDir, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new TriadError("TRIAD_USAGE", `--data-dir ${files.dataDir} is not a directory`);

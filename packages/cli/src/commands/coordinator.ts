@@ -8,7 +8,7 @@ import { apiToken, readConfigFile, resolveSettings, type Setting } from "../conf
 import { withFinalExit } from "../exit-code.ts";
 import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
-import { mcpModelApproves } from "../mcp-model-approves.ts";
+import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, retention } from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
@@ -99,6 +99,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
       experiment,
       holdLevel,
       mcpModelApproves,
+      mcpStrict,
       chunkGraceMs,
       logSegmentBytes,
       logTailEntries,
@@ -144,6 +145,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     ...(token === undefined ? {} : { token }),
     signIn,
     mcpModelApproves: settings.mcpModelApproves,
+    mcpStrict: settings.mcpStrict,
     trustedOrigins: settings.httpOrigins,
     logLevel: settings.logLevel,
     ...(settings.logSegmentBytes === undefined ? {} : { logSegmentBytes: settings.logSegmentBytes }),

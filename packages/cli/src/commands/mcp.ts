@@ -15,7 +15,7 @@ interface Message {
   readonly jsonrpc?: unknown;
   readonly id?: unknown;
   readonly method?: unknown;
-  readonly params?: { readonly requestId?: unknown };
+  readonly params?: { readonly requestId?: unknown; readonly name?: unknown; readonly _meta?: Readonly<Record<string, unknown>> };
 }
 
 /** Together longer than an election. */
@@ -24,22 +24,31 @@ const PAUSE_MS = 500;
 const ANOTHER_CAN = 503;
 const NO_JSON = -32_700;
 const INTERNAL = -32_603;
+const VERSION = "io.modelcontextprotocol/protocolVersion";
 
 export async function runMcp(flags: ClusterFlags): Promise<number> {
   const urls = await clusterUrls(flags);
   const token = apiToken();
+  // A cancellation finds its call by the session's id.
+  const own = { "mcp-session-id": crypto.randomUUID(), ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
   const open = new Map<unknown, { readonly stop: AbortController; readonly done: Promise<unknown> }>();
   if (process.stdin.isTTY) note("This command is for MCP clients, which start it themselves. It reads their messages. Ctrl-D ends it.");
   for await (const line of createInterface({ input: process.stdin })) {
-    const { id, method, params } = messageIn(line);
-    if (method === "notifications/cancelled") open.get(params?.requestId)?.stop.abort();
-    // The server has no session, so other notifications mean nothing to it.
-    if (id === undefined) continue;
+    const message = messageIn(line);
+    const { id, method, params } = message;
+    const cancels = method === "notifications/cancelled";
+    if (cancels) open.get(params?.requestId)?.stop.abort();
+    // Other notifications mean nothing to the server.
+    if (id === undefined && !cancels) continue;
     const stop = new AbortController();
-    const done = pass(line, id, urls, token, stop.signal)
-      .catch((error: unknown) => stop.signal.aborted || fail(id, INTERNAL, error))
-      .finally(() => open.delete(id));
-    open.set(id, { stop, done });
+    const key = id ?? stop;
+    const done = pass(line, id, urls, { ...own, ...headersOf(message) }, stop.signal)
+      .catch((error: unknown) => {
+        if (id === undefined) note(`The call was not cancelled: ${messageOf(error)}`);
+        else if (!stop.signal.aborted) fail(id, INTERNAL, error);
+      })
+      .finally(() => open.delete(key));
+    open.set(key, { stop, done });
   }
   await Promise.all([...open.values()].map(({ done }) => done));
   return EXIT.done;
@@ -58,10 +67,23 @@ function fail(id: unknown, code: number, error: unknown): void {
   jsonLine({ jsonrpc: "2.0", id, error: { code, message: `${error instanceof TriadError ? `${error.code}: ` : ""}${messageOf(error)}` } });
 }
 
-async function pass(body: string, id: unknown, urls: readonly string[], token: string | undefined, signal: AbortSignal): Promise<void> {
+/** Over HTTP, MCP repeats these parts of a message in headers. */
+function headersOf({ method, params }: Message): Readonly<Record<string, string>> {
+  const said = { "mcp-method": method, "mcp-name": params?.name, "mcp-protocol-version": params?._meta?.[VERSION] };
+  const encoded = (text: string): string => (/^[\w./-]+$/.test(text) ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`);
+  return Object.fromEntries(Object.entries(said).flatMap(([name, value]) => (typeof value === "string" ? [[name, encoded(value)]] : [])));
+}
+
+async function pass(
+  body: string,
+  id: unknown,
+  urls: readonly string[],
+  own: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<void> {
   const headers = {
     ...{ "content-type": "application/json", accept: "application/json, text/event-stream", "idempotency-key": crypto.randomUUID() },
-    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+    ...own,
   };
   let problem = "";
   for (let tries = 0; tries < TRIES; tries++) {
@@ -79,9 +101,10 @@ async function pass(body: string, id: unknown, urls: readonly string[], token: s
 
 /** @throws if the response lacks the answer */
 async function printAnswer(response: Response, id: unknown): Promise<void> {
+  if (id === undefined && response.ok) return;
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
     const message = (await response.json()) as Message;
-    if (response.status === ANOTHER_CAN || message.jsonrpc === undefined) throw new Error(JSON.stringify(message));
+    if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined) throw new Error(JSON.stringify(message));
     // A wrong key is refused before the id is read.
     return jsonLine({ ...message, id });
   }

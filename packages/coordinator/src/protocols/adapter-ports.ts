@@ -1,4 +1,5 @@
 /** What the protocol adapters use of their coordinator. */
+import type { SignInOptions } from "../api/access/sign-in.ts";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
 import type { Sha256 } from "../ports.ts";
@@ -13,4 +14,8 @@ export interface AdapterPorts extends PartPorts {
   readonly needsKey: boolean;
   /** Whether the model of an MCP client may approve a tool. */
   readonly mcpModelApproves: boolean;
+  /** Whether the MCP server refuses requests that lack what the specification demands. */
+  readonly mcpStrict: boolean;
+  /** Absent if people can't sign in. */
+  readonly signIn: Pick<SignInOptions, "issuer" | "scope" | "mcpUrl"> | undefined;
 }

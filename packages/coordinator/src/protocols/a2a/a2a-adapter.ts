@@ -41,7 +41,7 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
     };
     return sendEvents(call, lines());
   };
-  return { operations: { getAgentCard, callA2a }, sendError: rpcErrors({ TRIAD_TASK_NOT_FOUND: A2A.noTask }) };
+  return { operations: { getAgentCard, callA2a }, sendError: rpcErrors({ codes: { TRIAD_TASK_NOT_FOUND: A2A.noTask } }) };
 }
 
 async function serve(call: AdapterCall, session: Session, method: string, params: unknown): Promise<object | AsyncIterable<object>> {

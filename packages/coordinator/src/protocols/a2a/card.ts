@@ -1,6 +1,7 @@
 /** The agent card: what the team can do, and where it is. */
 import { isToken, TriadError } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
+import { baseOf } from "../session/base-address.ts";
 import type { Session } from "../session/session.ts";
 
 /** `?agent=NAME` makes one agent of the team the partner, in the address of the card and in that of the requests. */
@@ -40,9 +41,3 @@ const OLDER_KEY = {
   security: [{ bearer: [] }],
   supportsAuthenticatedExtendedCard: true,
 };
-
-/** The address as the client knows it. Only the sender of these headers gets this card, so they need no trust. */
-function baseOf({ headers, protocol, host }: FastifyRequest): string {
-  const forwarded = (name: string): string | undefined => headers[`x-forwarded-${name}`]?.toString().split(",")[0]?.trim();
-  return `${forwarded("proto") ?? protocol}://${forwarded("host") ?? host}${forwarded("prefix")?.replace(/\/$/, "") ?? ""}`;
-}

@@ -78,7 +78,7 @@ class ChatMessage {
     if (task === undefined) return { ...(await this.takeNew()), notice };
     // A client that lost its connection has not seen the answer yet.
     const isBack = state.request(this.sender.digest)?.tasks.some((one) => one.task === task && one.isLeft === true) === true;
-    await this.note(this.sender.digest, task);
+    await this.session.note(this.sender.digest, task);
     return { ...this.opened(task), notice: isBack ? undefined : notice };
   }
 
@@ -99,7 +99,7 @@ class ChatMessage {
     const isRepeatedIn = (task: TaskRecord): boolean => sender.repeats === true && answersTo(state, task).includes(answerId.whole);
     const earlier = earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
     const taken = (await this.takeUnfinished(earlier)) ?? (await this.takeAfter(earlier));
-    if (findsChatsByKey(ports.level())) await this.note(digests.chatByKey(request.said), taken.task);
+    if (findsChatsByKey(ports.level())) await this.session.note(digests.chatByKey(request.said), taken.task);
     return taken;
   }
 
@@ -161,14 +161,10 @@ class ChatMessage {
   }
 
   private async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
-    await this.note(this.sender.chat, task.id);
+    await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
     const complaint = await this.session.answer(question, this.answerText(), this.answerId.whole, namesOf(this.request).user);
     return { ...shownAfter(task, question), complaint };
-  }
-
-  private async note(digest: string, task: string): Promise<void> {
-    await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: false });
   }
 
   /** @param unsent what was said before the messages of the request */
@@ -192,7 +188,7 @@ class ChatMessage {
     const steers = earlier.phase !== "ended" && isInstructed(state, earlier); // Follows C4.
     try {
       const task = await this.submit({ conversation: earlier.conversation, ...(steers ? { whenBusy: "steer" } : {}) }, history, earlier.id);
-      if (steers) await this.note(this.digests.asked(said), task);
+      if (steers) await this.session.note(this.digests.asked(said), task);
       return task;
     } catch (error) {
       // Another request has continued the same chat at this moment.

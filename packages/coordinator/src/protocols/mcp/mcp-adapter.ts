@@ -1,98 +1,148 @@
 /**
- * The team as an MCP server. It keeps nothing between requests, so every coordinator can take every request. Clients of 2026-07-28 name their version and what they can do in
- * each request. Older ones begin with `initialize`.
+ * The team as an MCP server, on the official SDK. Each request gets a server of its own, so every coordinator can take every request.
+ *
+ * - M1: A stream begins once a tool has begun its work. Until then, an error keeps its HTTP status, so that a client can go to another coordinator.
+ * - M2: Every other answer is plain JSON.
  */
-import type { IncomingHttpHeaders } from "node:http";
+import {
+  type CallToolResult,
+  CLIENT_CAPABILITIES_META_KEY,
+  createMcpHandler,
+  type ListToolsResult,
+  ProtocolError,
+  Server,
+  type ServerContext,
+} from "@modelcontextprotocol/server";
+import { EventSourceParserStream } from "eventsource-parser/stream";
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { noMethod, RpcError, readParams, readRpc, resultOf, rpcErrors } from "../session/json-rpc.ts";
+import { RpcError, type RpcRequest, readRpc, rpcErrors } from "../session/json-rpc.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
-import { beginCall, type ToolRun } from "./tool-calls.ts";
+import { callDigest, cancelCall, SESSION_HEADER } from "./cancellation.ts";
+import { sdkRequest } from "./sdk-request.ts";
+import { challenge, resourceMetadata } from "./sign-in-discovery.ts";
+import { beginCall } from "./tool-calls.ts";
 import { listTools } from "./tools.ts";
 
-const NEWEST = "2026-07-28";
-const OLDER: readonly string[] = ["2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05"];
-const HEADERS_DIFFER = -32_020;
-const VERSION_UNKNOWN = -32_022;
-const VERSION = "io.modelcontextprotocol/protocolVersion";
-const CAPABILITIES = "io.modelcontextprotocol/clientCapabilities";
-
 const SERVER = { name: "triad", version: "1.0.0" };
-const OFFER = { capabilities: { tools: {} } };
 /** The list depends on the key and changes with a deployment. */
-const NOT_CACHED = { ttlMs: 0, cacheScope: "private" };
+const NOT_CACHED = { ttlMs: 0, cacheScope: "private" } as const;
 
-const common = z.object({
-  protocolVersion: z.string().optional(),
-  name: z.string().optional(),
-  _meta: z
-    .object({
-      progressToken: z.union([z.string(), z.number()]).optional(),
-      [VERSION]: z.string().optional(),
-      [CAPABILITIES]: z.object({ elicitation: z.looseObject({}).optional() }).optional(),
-    })
-    .default({}),
-});
+const withElicitation = z.object({ [CLIENT_CAPABILITIES_META_KEY]: z.object({ elicitation: z.looseObject({}) }) });
 
 export function mcpAdapter(ports: AdapterPorts): ProtocolAdapter {
-  return { operations: { callMcp: (call) => serve(call, new Session(ports, call.request.caller)) }, sendError: rpcErrors() };
+  const callMcp = async (call: AdapterCall): Promise<unknown> => {
+    const session = new Session(ports, call.request.caller);
+    const rpc = readRpc(call.request.body);
+    if (rpc.id !== undefined) return new Exchange(call, session, rpc).serve();
+    if (rpc.method === "notifications/cancelled") await cancelCall(session, call.request.headers, rpc.params);
+    return call.reply.code(202).send();
+  };
+  const getMcpSignIn = async ({ request }: AdapterCall): Promise<object> => resourceMetadata(ports, request);
+  return {
+    operations: { callMcp, getMcpSignIn, getResourceSignIn: getMcpSignIn },
+    sendError: rpcErrors({ challenge: (request) => challenge(ports, request) }),
+  };
 }
 
-async function serve(call: AdapterCall, session: Session): Promise<unknown> {
-  const { body, headers } = call.request;
-  const rpc = readRpc(body);
-  if (rpc.id === undefined) return call.reply.code(202).send();
-  const { protocolVersion = "", name, _meta: meta } = readParams(common, rpc.params);
-  checkHeaders(headers, { "mcp-protocol-version": meta[VERSION], "mcp-method": rpc.method, "mcp-name": name });
-  const isNewest = rpc.method !== "initialize" && checked(meta[VERSION] ?? headers["mcp-protocol-version"]) === NEWEST;
-  const answer = (result: object): object =>
-    resultOf(rpc, isNewest ? { resultType: "complete", ...result, _meta: { "io.modelcontextprotocol/serverInfo": SERVER } } : result);
-  switch (rpc.method) {
-    case "initialize":
-      return answer({ protocolVersion: OLDER.includes(protocolVersion) ? protocolVersion : OLDER[0], serverInfo: SERVER, ...OFFER });
-    case "server/discover":
-      return answer({ supportedVersions: [NEWEST, ...OLDER], ...OFFER, ...NOT_CACHED });
-    case "ping":
-      return answer({});
-    case "tools/list":
-      await session.ports.reads.current();
-      return answer({ tools: listTools(session), ...NOT_CACHED });
-    case "tools/call": {
-      const { elicitation: can } = meta[CAPABILITIES] ?? {};
-      const hasForms = can !== undefined && ("form" in can || !("url" in can));
-      const run = await beginCall(session, rpc.params, {
-        hasForms,
-        signal: call.signal,
-        hasLeft: call.hasLeft,
-        key: headers["idempotency-key"]?.toString(),
-      });
-      return sendEvents(call, lines(run, meta.progressToken, answer));
+/** One request and its answer. */
+class Exchange {
+  private readonly call: AdapterCall;
+  private readonly session: Session;
+  private readonly rpc: RpcRequest;
+  /** Resolves when a tool has begun its work. Rejects with an error that is not the client's fault. */
+  private readonly begun = Promise.withResolvers<"begun">();
+  /** The SDK does not wait for a tool whose client has gone. */
+  private work: Promise<unknown> = Promise.resolve();
+
+  constructor(call: AdapterCall, session: Session, rpc: RpcRequest) {
+    this.call = call;
+    this.session = session;
+    this.rpc = rpc;
+  }
+
+  async serve(): Promise<unknown> {
+    const { call, session, rpc } = this;
+    const { request, reply, signal } = call;
+    const { headers, body } = sdkRequest(request.headers, request.body, rpc, session.ports.mcpStrict);
+    const handler = createMcpHandler(() => this.server(), {
+      keepAliveMs: 0,
+      onerror: (err) => request.log.debug({ err }, "MCP request refused"),
+    });
+    const response = handler.fetch(new Request("http://localhost/mcp", { method: "POST", headers, signal }), { parsedBody: body });
+    const messages = messagesOf(response, signal);
+    const first = messages.next();
+    try {
+      const early = await Promise.race([this.begun.promise, first]);
+      if (early === "begun" || (early.done !== true && "method" in early.value)) return await sendEvents(call, lines(first, messages)); // Follows M1.
+      if (rpc.method === "initialize") void reply.header(SESSION_HEADER, crypto.randomUUID());
+      void reply.code((await response).status);
+      return early.value; // Follows M2.
+    } finally {
+      await this.work;
+      await messages.return();
+      await handler.close();
     }
-    default:
-      throw noMethod(rpc.method, isNewest ? 404 : 200);
+  }
+
+  private server(): Server {
+    const { session } = this;
+    const { description: instructions } = session.team();
+    const server = new Server(SERVER, { capabilities: { tools: {} }, ...(instructions === undefined ? {} : { instructions }) });
+    server.setRequestHandler("tools/list", () =>
+      this.watched(async () => {
+        await session.ports.reads.current();
+        return { tools: [...listTools(session)], ...NOT_CACHED } as ListToolsResult;
+      }),
+    );
+    server.setRequestHandler("tools/call", (_request, context) => this.watched(() => this.callTool(context)));
+    return server;
+  }
+
+  /** The SDK would send the message of any error to the client. */
+  private watched<T>(run: () => Promise<T>): Promise<T> {
+    const result = run().catch((error: unknown) => {
+      if (error instanceof RpcError) throw new ProtocolError(error.code, error.message);
+      if (this.call.reply.sent) this.call.request.log.error({ err: error }, "an MCP tool failed");
+      this.begun.reject(error); // Follows M1.
+      throw new Error("Internal error. See the coordinator's log. The request may be repeated.");
+    });
+    this.work = Promise.allSettled([result]);
+    return result;
+  }
+
+  private async callTool({ mcpReq }: ServerContext): Promise<CallToolResult> {
+    const { call, session, rpc } = this;
+    const { headers } = call.request;
+    const can = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY].elicitation;
+    const run = await beginCall(session, rpc.params, {
+      ...{ signal: call.signal, hasLeft: call.hasLeft, hasForms: can !== undefined && ("form" in can || !("url" in can)) },
+      ...{ key: headers["idempotency-key"]?.toString(), call: callDigest(session, headers, rpc.id) },
+    });
+    this.begun.resolve("begun");
+    const progressToken = mcpReq._meta?.progressToken;
+    let progress = 0;
+    const result = await run(async (message) => {
+      if (progressToken !== undefined && !call.signal.aborted)
+        await mcpReq.notify({ method: "notifications/progress", params: { progressToken, progress: ++progress, message } });
+    });
+    return result as CallToolResult;
   }
 }
 
-function checked(requested: unknown = OLDER[0]): unknown {
-  const supported = [NEWEST, ...OLDER];
-  if (supported.includes(String(requested))) return requested;
-  throw new RpcError(VERSION_UNKNOWN, `This server speaks the versions ${supported.join(", ")}.`, 400, { supported, requested });
+/** What the SDK answers, as JSON or as a stream. */
+async function* messagesOf(answer: Promise<Response>, signal: AbortSignal): AsyncGenerator<object, void> {
+  const response = await answer;
+  if (signal.aborted || response.body === null) return;
+  if (response.headers.get("content-type")?.startsWith("text/event-stream") !== true) return yield (await response.json()) as object;
+  for await (const { data } of response.body.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream()))
+    if (data !== "") yield JSON.parse(data);
 }
 
-/** A proxy may allow a request by these headers, so the body must say the same. */
-function checkHeaders(headers: IncomingHttpHeaders, inBody: Readonly<Record<string, string | undefined>>): void {
-  for (const [header, value] of Object.entries(inBody))
-    if (value !== undefined && (headers[header] ?? value) !== value)
-      throw new RpcError(HEADERS_DIFFER, `The header ${header} differs from the body.`, 400);
-}
-
-async function* lines(run: ToolRun, progressToken: unknown, answer: (result: object) => object): AsyncGenerator<string, void> {
-  let progress = 0;
-  for await (const message of run) {
-    if (typeof message !== "string") yield dataLine(answer(message));
-    else if (progressToken !== undefined)
-      yield dataLine({ jsonrpc: "2.0", method: "notifications/progress", params: { progressToken, progress: ++progress, message } });
-  }
+async function* lines(first: Promise<IteratorResult<object, void>>, others: AsyncIterable<object>): AsyncGenerator<string, void> {
+  const { done, value } = await first;
+  if (done !== true) yield dataLine(value);
+  for await (const message of others) yield dataLine(message);
 }

@@ -9,14 +9,16 @@ import { quoted } from "../../api/http/problems.ts";
 import { endingOf } from "../../api/views/task-summary.ts";
 import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
+import { tasksOf } from "../chats/earlier-task.ts";
+import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
 import { openQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
 import { answerInput, askInput, FOR_A_PERSON, needsPerson, refusal, taskInput, toolResult } from "./tools.ts";
 
-/** Lines about the progress, and then the result. */
-export type ToolRun = AsyncIterable<string | object> | readonly object[];
+/** Tells lines about the progress, and returns the result. */
+export type ToolRun = (tell: (line: string) => Promise<void>) => Promise<object>;
 
 interface Client {
   readonly hasForms: boolean;
@@ -24,6 +26,8 @@ interface Client {
   readonly hasLeft: () => boolean;
   /** Its Idempotency-Key. */
   readonly key: string | undefined;
+  /** The digest by which it can cancel this call. */
+  readonly call: string | undefined;
 }
 
 interface Begun {
@@ -31,6 +35,7 @@ interface Begun {
   readonly complaint?: string | undefined;
   /** Set if the call opened the task. */
   readonly digest?: string;
+  readonly notice?: string | undefined;
   /** `dismissed`: the person has closed the form, so it is not shown again. */
   readonly was?: "cancelled" | "dismissed";
 }
@@ -54,7 +59,12 @@ const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: 
     // A call in a conversation may be repeated with another key.
     const isShared = Boolean(conversation) && !findsChatsByKey(session.ports.level()) && session.ports.state.request(byKey) === undefined;
     const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
-    return { task: await session.open(order, { digest, chat: digest, ...(key === undefined ? {} : { repeats: true }) }), digest };
+    // Many clients cancel a call after a time-out, and their model then calls again.
+    const chat = session.digest("mcp order", order);
+    const earlier = tasksOf(session.ports.state, chat).at(-1);
+    const task = await session.open(order, { digest, chat, ...(key === undefined ? {} : { repeats: true }) });
+    const mayRepeat = earlier?.status === "cancelled" && earlier.id !== task && hasActed(session.ports.state, earlier);
+    return { task, digest, notice: mayRepeat ? RUNS_AGAIN : undefined };
   },
   get: async (session, input) => ({ task: (await session.find(readParams(taskInput, input).task)).id }),
   async answer(session, input, client) {
@@ -80,15 +90,22 @@ export async function beginCall(session: Session, params: unknown, client: Clien
   const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
   try {
-    return run(
-      session,
-      await (requestState === undefined ? tool(session, input, client) : takeForm(session, requestState, inputResponses)),
-      client,
-    );
+    const begun = await (requestState === undefined ? tool(session, input, client) : takeForm(session, requestState, inputResponses));
+    const { task } = begun;
+    // `get` only watches, so its end changes nothing.
+    const isWork = name !== "get";
+    if (isWork && client.call !== undefined) await session.note(client.call, task);
+    return async (tell) => {
+      if (begun.was === undefined && begun.complaint === undefined)
+        for await (const line of progress(session, task, client.signal)) await tell(line);
+      if (isWork) await session.cancelIfLeft(client, "mcp", task);
+      if (client.signal.aborted && begun.digest !== undefined) await session.left(begun.digest, task);
+      return resultOf(session, begun, client);
+    };
   } catch (error) {
     // The model sees a result, and can correct its call.
-    if (error instanceof RpcError) return [refusal(`TRIAD_BAD_REQUEST: ${error.message}`)];
-    if (error instanceof TriadError && error.status < 500) return [refusal(`${error.code}: ${error.message}`)];
+    if (error instanceof RpcError) return async () => refusal(`TRIAD_BAD_REQUEST: ${error.message}`);
+    if (error instanceof TriadError && error.status < 500) return async () => refusal(`${error.code}: ${error.message}`);
     throw error;
   }
 }
@@ -105,19 +122,12 @@ async function takeForm(session: Session, name: string, forms: Readonly<Record<s
   return { task: task.id };
 }
 
-async function* run(session: Session, { task, complaint, digest, was }: Begun, client: Client): AsyncGenerator<string | object> {
-  const { signal } = client;
-  try {
-    if (was === undefined && complaint === undefined) yield* progress(session, task, signal);
-  } finally {
-    if (digest !== undefined) await session.cancelIfLeft(client, "mcp", task);
-    if (signal.aborted && digest !== undefined) await session.left(digest, task);
-  }
+async function resultOf(session: Session, { task, complaint, notice, was }: Begun, client: Client): Promise<object> {
   const standing = await session.standing(task);
   const { question } = standing;
   if (question !== undefined && was === undefined && showsForm(session, question, client))
-    yield { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint) } };
-  else yield toolResult(session, standing, complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"), complaint);
+    return { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint ?? notice) } };
+  return toolResult(session, standing, complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"), { complaint, notice });
 }
 
 const hasFailed = (task: TaskRecord): boolean => task.error !== null && endingOf(task).steeredBy === undefined;

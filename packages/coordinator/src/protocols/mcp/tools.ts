@@ -30,24 +30,30 @@ export function listTools(session: Session): readonly object[] {
     const { $schema: _dialect, ...inputSchema } = z.toJSONSchema(input, { io: "input" });
     return { name, description, inputSchema, annotations: { readOnlyHint } };
   };
+  const { description } = session.team();
   const about = `Gives a request to the agents of the team "${session.ports.state.team()?.name ?? "triad"}" and returns their answer. Each call starts a new task.`;
   return [
-    tool("ask", askInput, [about, ...session.agents().map(agentLine)].join("\n")),
+    tool("ask", askInput, [about, ...(description === undefined ? [] : [description]), ...session.agents().map(agentLine)].join("\n")),
     tool("get", taskInput, "Waits for a task that is still running, and returns its answer or its question.", true),
     tool("answer", answerInput, "Passes on the user's answer to a task's question. Ask the user first; never decide for them."),
     tool("cancel", taskInput, "Cancels a task."),
   ];
 }
 
-const agentLine = ({ name, skills, examples }: ShownAgent): string =>
-  `- Agent ${[name, ...skills, ...examples.map((example) => JSON.stringify(example))].join(", ")}`;
+const agentLine = ({ name, description, skills, examples }: ShownAgent): string =>
+  `- Agent ${[name, ...skills, ...examples.map((example) => JSON.stringify(example))].join(", ")}${description === undefined ? "" : `: ${description}`}`;
 
 const content = (...texts: readonly string[]): readonly object[] => texts.map((text) => ({ type: "text", text }));
 
 export const refusal = (text: string): object => ({ content: content(text), isError: true });
 
 /** Some clients show the model only the texts, others only the structured content. So both have everything. */
-export function toolResult(session: Session, standing: Standing, isError: boolean, complaint?: string): object {
+export function toolResult(
+  session: Session,
+  standing: Standing,
+  isError: boolean,
+  { complaint, notice }: Readonly<Record<"complaint" | "notice", string | undefined>>,
+): object {
   const { task: record, question } = standing;
   const { id, conversation, status } = record;
   const about = {
@@ -57,6 +63,7 @@ export function toolResult(session: Session, standing: Standing, isError: boolea
     ...endingOf(record),
     questionId: question?.id,
     schema: question?.schema,
+    notice,
   };
   const text = textOf(session, standing, complaint);
   return { content: content(text, JSON.stringify(about)), structuredContent: { ...about, text }, isError };

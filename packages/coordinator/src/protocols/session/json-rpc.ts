@@ -1,5 +1,6 @@
 /** JSON-RPC 2.0 over HTTP, which MCP and A2A both use. */
 import type { ErrorCode } from "@triad/protocol";
+import type { FastifyRequest } from "fastify";
 import { z } from "zod";
 import { answerOf, toldOf } from "../../api/http/error-answers.ts";
 import { quoted } from "../../api/http/problems.ts";
@@ -54,8 +55,15 @@ export const noMethod = (method: string, status?: number): RpcError =>
 /** These mean that the request itself is wrong. Clients read such an error only from a response with the status 200. */
 const WRONG_PARAMS: ReadonlySet<number> = new Set([400, 404, 409, 422]);
 
-/** Errors about keys, limits and the cluster keep their HTTP status. @param own the protocol's numbers for Triad's codes */
-export function rpcErrors(own: Readonly<Partial<Record<ErrorCode, number>>> = {}): ProtocolAdapter["sendError"] {
+interface OwnErrors {
+  /** The protocol's numbers for Triad's codes. */
+  readonly codes?: Readonly<Partial<Record<ErrorCode, number>>>;
+  /** The header WWW-Authenticate. */
+  readonly challenge?: (request: FastifyRequest) => string;
+}
+
+/** Errors about keys, limits and the cluster keep their HTTP status. */
+export function rpcErrors({ codes: own = {}, challenge }: OwnErrors): ProtocolAdapter["sendError"] {
   return (error, request, reply) => {
     const send = ({ status, code, message, data }: RpcError): void => {
       const body = { jsonrpc: "2.0", id: withId.safeParse(request.body).data?.id ?? null, error: { code, message, data } };
@@ -66,6 +74,7 @@ export function rpcErrors(own: Readonly<Partial<Record<ErrorCode, number>>> = {}
     const { status, headers } = answerOf(told);
     const message = `${told.code}: ${told.message}`;
     void reply.headers(headers);
+    if (status === 401 && challenge !== undefined) void reply.header("www-authenticate", challenge(request));
     if (told.code === "TRIAD_MALFORMED_JSON") return send(new RpcError(RPC.parse, message, status));
     if (request.body !== undefined && WRONG_PARAMS.has(status)) return send(new RpcError(own[told.code] ?? RPC.params, message));
     return send(new RpcError(status >= 500 ? RPC.internal : RPC.refused, message, status));

@@ -36,6 +36,7 @@ export interface Standing {
 
 export interface ShownAgent {
   readonly name: string;
+  readonly description: string | undefined;
   readonly skills: readonly string[];
   readonly examples: readonly string[];
 }
@@ -74,14 +75,15 @@ export class Session {
     return state.version(state.rollout()?.current ?? "")?.team ?? {};
   }
 
-  /** Callers of a space see only the names. */
-  agents(): readonly ShownAgent[] {
+  /** Callers of a space see only the names and the descriptions. @param only the one agent that is wanted */
+  agents(only?: string): readonly ShownAgent[] {
     const { state } = this.ports;
     if (!allows(this.caller, "read")) return [];
-    const names = ableAgents(state, [], "user");
+    const names = ableAgents(state, [], "user").filter((name) => name === (only ?? name));
     return names.slice(0, AGENTS_SHOWN).map((name) => {
-      const { capabilities = {}, examples = [] } = (this.caller.space === "" ? state.agent(name)?.manifest : undefined) ?? {};
-      return { name, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
+      const manifest = state.agent(name)?.manifest;
+      const { capabilities = {}, examples = [] } = (this.caller.space === "" ? manifest : undefined) ?? {};
+      return { name, description: manifest?.description, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
     });
   }
 
@@ -94,6 +96,11 @@ export class Session {
     const { task } = await commands.submit(inSpaceOf(this.caller, order), from);
     await reads.current();
     return task;
+  }
+
+  /** Lets the digest lead to the task, at every coordinator. */
+  async note(digest: string, task: string): Promise<void> {
+    await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: false });
   }
 
   /** The connection broke before the answer was complete. The next equal request gets the same task. */

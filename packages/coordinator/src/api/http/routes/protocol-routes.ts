@@ -68,6 +68,14 @@ const ROUTES: readonly AdapterRoute[] = [
     summary: "The team as an MCP server, with the tools `ask`, `get`, `answer` and `cancel`.",
   },
   {
+    ...{ adapter: "mcp", method: "GET", url: "/.well-known/oauth-protected-resource/mcp", operationId: "getMcpSignIn" },
+    summary: "Where clients of the MCP server sign in (RFC 9728). 404 if people can't sign in.",
+  },
+  {
+    ...{ adapter: "mcp", method: "GET", url: "/.well-known/oauth-protected-resource", operationId: "getResourceSignIn" },
+    summary: "The same, for clients that look only here.",
+  },
+  {
     ...{ adapter: "a2a", method: "GET", url: "/.well-known/agent-card.json", operationId: "getAgentCard" },
     summary: "The team's agent card for A2A.",
   },

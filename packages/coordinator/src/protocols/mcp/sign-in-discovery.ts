@@ -1,0 +1,20 @@
+/** Tells a client without a valid token where people sign in (RFC 9728). */
+import { TriadError } from "@triad/protocol";
+import type { FastifyRequest } from "fastify";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { baseOf } from "../session/base-address.ts";
+
+type Ports = Pick<AdapterPorts, "signIn">;
+
+export function resourceMetadata({ signIn }: Ports, request: FastifyRequest): object {
+  if (signIn === undefined) throw new TriadError("TRIAD_ROUTE_NOT_FOUND", "People can't sign in here. Send a key as bearer token.");
+  const { issuer, scope, mcpUrl = `${baseOf(request)}/mcp` } = signIn;
+  return { resource: mcpUrl, authorization_servers: [issuer], scopes_supported: scope.split(" "), bearer_methods_supported: ["header"] };
+}
+
+/** The header WWW-Authenticate of a refusal. */
+export function challenge({ signIn }: Ports, request: FastifyRequest): string {
+  if (signIn === undefined) return "Bearer";
+  const base = signIn.mcpUrl?.replace(/\/mcp\/?$/, "") ?? baseOf(request);
+  return `Bearer resource_metadata="${base.replaceAll(/["\\]/g, encodeURIComponent)}/.well-known/oauth-protected-resource/mcp"`;
+}
