@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { z } from "zod";
 import { commandSchema } from "../src/commands.ts";
-import { isDispatchBody, isFinishedStep, isHotMessage } from "../src/hot-checks.ts";
+import { isDispatchBody, isFinishedStep, isHotMessage, isPlainCommand } from "../src/hot-checks.ts";
 import { dispatchBodySchema, messageSchema } from "../src/messages.ts";
 import { commandByType, dispatchBody, dispatchItem, result } from "./arbitraries.ts";
 
@@ -73,13 +73,27 @@ function holds<T>(value: fc.Arbitrary<T>, accepts: (value: unknown) => boolean, 
   );
 }
 
+const EFFECT = { task: "t-1", step: 1, member: 0, fence: 256, n: 1 };
+const CALL = { name: "findTrip", inputDigest: "ab", onDoubt: "ask", like: "cd", input: "{}", after: 0, asks: [2], toolCall: "call-1" };
+const INTENDED = { type: "EffectIntended", ...EFFECT, ...CALL, pinned: true, undo: true };
+const USAGE = { tokensIn: 1, tokensOut: 2, costUsd: 0.1 };
+const DONE = { type: "EffectDone", ...EFFECT, outcome: { kind: "returned", value: "1" }, serviceMs: 3.5, usage: USAGE, seq: 1, at: 5 };
+
 describe("the hand-written checks", () => {
-  it("accept no finished step that the schema refuses", () => holds(commandByType.StepFinished, isFinishedStep, commandSchema));
+  it("accept no finished step that the schema refuses", () => holds(commandByType.StepFinished, isPlainCommand, commandSchema));
+  it("accept no effect that the schema refuses", () => {
+    expect([INTENDED, DONE].map(isPlainCommand)).toEqual([true, true]);
+    for (const effects of [fc.constantFrom<unknown>(INTENDED, DONE), commandByType.EffectIntended, commandByType.EffectDone])
+      holds<unknown>(effects, isPlainCommand, commandSchema);
+  });
+  it("leave half a character to the codec, which replaces it", () => {
+    expect(isPlainCommand({ ...DONE, outcome: { kind: "returned", value: "\ud83d" } })).toBe(false);
+  });
   it("accept no dispatch body that the schema refuses", () => holds(dispatchBody, isDispatchBody, dispatchBodySchema));
 
   it("accept no message that the schema refuses", () => {
     const plain = fc.record(
-      { outcome: fc.constant("ok"), task: fc.constantFrom("t-1", ""), index: fc.nat() },
+      { outcome: fc.constant("ok"), task: fc.constantFrom("t-1", ""), index: fc.nat(), effect: fc.constant({ round: 0, parked: false }) },
       { requiredKeys: ["outcome"] },
     );
     const results = fc.record({ kind: fc.constant("proposed"), results: fc.array(fc.oneof(result, plain), { maxLength: 3 }) });
@@ -115,7 +129,7 @@ describe("the hand-written checks", () => {
       quality: 0.5,
       view: { factTokens: 1, textTokens: 1, factsShown: 1, factsLeftOut: 0, eventsShown: 1, eventsLeftOut: 0 },
     };
-    expect(isFinishedStep({ ...step, ...quality, next: { kind: "finish" } })).toBe(true);
+    expect(isPlainCommand({ ...step, ...quality, next: { kind: "finish" } })).toBe(true);
     expect(isHotMessage({ kind: "propose", from: "w1", commands: [step] })).toBe(true);
     expect(isHotMessage({ kind: "proposed", results: [{ outcome: "ok", task: "t-1", index: 12 }, { outcome: "ok" }] })).toBe(true);
     const event = { seq: 1, prev: "", id: "a", type: "step", at: 1, task: "t-1", step: 1, by: "ping", text: "said", facts: { area: 1 } };

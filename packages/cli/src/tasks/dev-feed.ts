@@ -7,10 +7,10 @@ import type { TaskView } from "@triad/client";
 import { messageOf } from "@triad/protocol/words";
 import { lightGet } from "../light-get.ts";
 import { data, note, styled } from "../output.ts";
-import { taskLines } from "./dev-lines.ts";
+import { isUnderWay, type ShownTask, taskLines } from "./dev-lines.ts";
 
 /**
- * Tasks shown per event, which covers 200 ms. Each one needs a request, and nobody reads more. If more tasks change, only those that need attention are shown.
+ * Tasks shown per event, which covers 200 ms. Most need a request, and nobody reads more. If more tasks change, only those that need attention are shown.
  */
 const SHOWN_MAX = 20;
 const NEEDS_LOOK: ReadonlySet<string> = new Set(["failed", "expired", "waiting"]);
@@ -37,7 +37,7 @@ export function feedOf(url: string, token: string | undefined, signal: AbortSign
 }
 
 interface Changed {
-  readonly tasks?: readonly { readonly task: string; readonly status: string }[];
+  readonly tasks?: readonly Pick<TaskView, "task" | "status" | "input">[];
 }
 
 /**
@@ -59,9 +59,10 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
       printed.delete(task);
     }
     const shown = changed.length > SHOWN_MAX ? changed.filter(({ status }) => NEEDS_LOOK.has(status)).slice(0, SHOWN_MAX) : changed;
-    for (const { task } of shown) {
+    for (const row of shown) {
+      const { task, status } = row;
       // The task may have gone on since the event. The events that say so are still to come.
-      const view = await taskOf(task);
+      const view: ShownTask = isUnderWay(status) ? row : await taskOf(task);
       const digest = hash("sha1", JSON.stringify([view.status, view.endedAt, view.waitingFor]));
       if (printed.get(task) !== digest) data(taskLines(view));
       printed.set(task, digest);

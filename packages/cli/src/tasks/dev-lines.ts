@@ -8,11 +8,15 @@ const COLUMNS = 80;
 const STATUS_COLUMNS = 10;
 const AGENT_COLUMNS = 16;
 
-export function taskLines({ task, status, input = "", steps = [], error, refusal, steeredBy, waitingFor = [] }: TaskView): string {
+export type ShownTask = Pick<TaskView, "task" | "status"> & Partial<TaskView>;
+
+/** The steps of such a task are incomplete, so it has only one line. */
+export const isUnderWay = (status: string): boolean => status === "running" || status === "queued";
+
+export function taskLines({ task, status, input = "", steps = [], error, refusal, steeredBy, waitingFor = [] }: ShownTask): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
-  // The steps of a running task are incomplete.
-  if (status === "running" || status === "queued") return first;
+  if (isUnderWay(status)) return first;
   const lines = steps.map((step) => {
     const { agent, output = "" } = step;
     const who = `${stepNumbers(step).padStart(4)}  ${clip(agent, AGENT_COLUMNS).padEnd(AGENT_COLUMNS)}  `;

@@ -40,7 +40,7 @@ it("triad dev continues to show tasks after its stream broke off, and shows none
     [event("hello", {}) + rows("running", "t-1") + rows("running", "t-1"), rows("completed", "t-1") + rows("completed", "t-2")],
     /t-2/,
   );
-  expect(lines).toEqual([expect.stringContaining("t-1"), expect.stringContaining("t-2")]);
+  expect(lines.map((line) => line.split(/\s+/, 2).join(" "))).toEqual(["running t-1", "completed t-1", "completed t-2"]);
 });
 
 it("triad dev shows the failed tasks of a batch and counts the others", async () => {

@@ -1,10 +1,10 @@
 /**
- * Passes the bytes of a streamed answer on at most every 40 ms. Its first bytes and its end do not wait. Nobody reads faster, and each piece costs processor
+ * Passes the bytes of a streamed answer on at most every 80 ms. Its first bytes and its end do not wait. Nobody reads faster, and each piece costs processor
  * time in every process up to the user's page.
  */
 import type { Dispatcher } from "undici";
 
-const PACE_MS = 40;
+const PACE_MS = 80;
 
 type Handler = Dispatcher.DispatchHandler;
 type Given<Method extends keyof Handler> = Parameters<NonNullable<Handler[Method]>>;

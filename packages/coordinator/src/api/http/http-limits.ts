@@ -17,6 +17,8 @@ export const LINGER_BYTES_MAX: number = 4 * 1024 * 1024;
 export const PARAM_LENGTH_MAX: number = 16 * 1024;
 /** Held requests (`?wait`) and open event streams per coordinator. Each costs a socket and a listener. */
 export const HELD_REQUESTS_MAX = 8_192;
+/** Connections that the system keeps until they are accepted. With Node's 511, it resets some of a burst. Linux cuts this to `net.core.somaxconn`. */
+export const BACKLOG = 16_384;
 /** A held request ends this long after its key was revoked, or its session has ended. */
 export const RECHECK_MS = 10_000;
 /** A comment is sent on an event stream after this much silence, because proxies close connections that are silent for longer. */
