@@ -512,3 +512,16 @@ it("a worker that is more than one release older loses its steps and can't regis
   one.replica.heartbeat(heartbeat(one, "w1", { level: FEATURE_LEVEL - 1, token: 0 }));
   expect(one.replica.outdated.refusal("w1", again)).toBeUndefined();
 });
+
+it("a burst of commands is planned in parts, and all are answered in their order", async () => {
+  const one = await led();
+  const done = Promise.all(Array.from({ length: 1_000 }, (_, n) => one.replica.propose(openTask(`t-${n}`))));
+  one.clock.turn();
+  // Four entries of 128 commands are in flight. The others wait until these are applied.
+  expect(one.inFlight).toBe(4);
+  one.release();
+  const results = await done;
+  expect(results.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
+  const indexes = results.map(({ index = 0 }) => index);
+  expect(indexes).toEqual(indexes.toSorted((a, b) => a - b));
+});

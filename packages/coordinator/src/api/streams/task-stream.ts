@@ -11,6 +11,7 @@ import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { TaskStreamEvent } from "../views/task-event-view.ts";
 import { streamEvent } from "../views/task-event-view.ts";
 import type { EarlyEvents } from "./early-events.ts";
+import { tasksOf } from "./tasks-of-entry.ts";
 
 export interface TaskStreamPorts {
   readonly state: StateReader;
@@ -121,7 +122,7 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   }
 
   private onApplied(notice: AppliedNotice): void {
-    if (!notice.restored && !notice.events.some((event) => event.kind === "taskEvent" && event.task === this.task)) return;
+    if (!notice.restored && !tasksOf(notice).has(this.task)) return;
     this.release();
     this.wakeUp();
   }
