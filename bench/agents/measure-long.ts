@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { anonymousMib } from "../shared/processes.ts";
 import { median } from "../shared/statistics.ts";
 import { askJson, askText } from "./http.ts";
 import { FINAL_ANSWER, LongTask } from "./scripts.ts";
@@ -68,15 +69,23 @@ async function readFigures(name: string, url: string): Promise<Figures> {
   }
 }
 
-/** Runs the rounds. Returns the task's URL, and the processor time of a round in each hundred. */
-async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<{ readonly url: string; readonly roundMs: readonly number[] }> {
+interface Worked {
+  readonly url: string;
+  /** For each hundred: the processor time of a round, and the memory without the pages of files at its end. */
+  readonly roundMs: readonly number[];
+  readonly ownMib: readonly number[];
+}
+
+async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<Worked> {
   const { system, limitSeconds, say } = stage;
   const roundMs: number[] = [];
+  const ownMib: number[] = [];
   let before = system.usage();
   const held = workUntilHeld(stage, task, () => {
     if (task.done < (roundMs.length + 1) * HUNDRED) return;
     const now = system.usage();
     roundMs.push((now.cpuMs - before.cpuMs) / HUNDRED);
+    ownMib.push(system.pids().reduce((sum, pid) => sum + anonymousMib(pid), 0));
     before = now;
     say(`round ${task.done}: ${roundMs.at(-1)?.toFixed(1)} ms a round, ${now.rssMib.toFixed(0)} MiB`);
     if (process.uptime() > limitSeconds * ROUNDS_SHARE) task.rounds = Math.min(task.rounds, task.done + HUNDRED);
@@ -84,7 +93,7 @@ async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<{ readon
   const url = await system.submit(message());
   const ended = system.follow(url).then(() => Promise.reject(new Error(`the task ended after ${task.done} rounds`)));
   await Promise.race([held, ended]);
-  return { url, roundMs };
+  return { url, roundMs, ownMib };
 }
 
 export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
@@ -95,7 +104,7 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
   await system.start();
   say(`${size} rounds`);
   const task = new LongTask(size);
-  const { url, roundMs } = await work(stage, task);
+  const { url, roundMs, ownMib } = await work(stage, task);
   const [second = Number.NaN, last = Number.NaN] = [roundMs[1], roundMs.at(-1)];
   const ofRounds = {
     rounds: task.done === size ? size : `only ${task.done} within the time limit`,
@@ -105,6 +114,7 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
     "processor ms a round, median hundred": median(roundMs),
     "uncached KB a round": task.uncachedBytes / task.done / 1024,
     "peak MiB": system.usage().peakMib,
+    "most MiB without the pages of mapped files": Math.max(...ownMib),
     ...(await readFigures("the running task's view", url)),
   };
   say("kill -9");

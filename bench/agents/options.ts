@@ -22,7 +22,7 @@ const PLANS: Readonly<Record<Part, Plan>> = {
   task: { systems: COMPARED, others: ["cluster"], sizeOption: "rounds", sizes: [200], repeats: 3, limitSeconds: 60 },
   // A step has at most 256 effects, and a round takes two.
   steps: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [100], repeats: 3, limitSeconds: 90 },
-  long: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [10_000], repeats: 1, limitSeconds: 235 },
+  long: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [10_000], repeats: 1, limitSeconds: 480 },
   many: {
     systems: ["dev", "cluster"],
     others: ["ai-sdk", "langgraph"],
@@ -54,7 +54,7 @@ Options
   --rounds N,…           rounds of task (200), steps (100) and long (10000; whole hundreds, at least 200)
   --conversations N,…    conversations of many (default: 1000,5000)
   --seconds N,…          how long idle settles, and how long it then measures (default: 20)
-  --limit SECONDS        time limit of a trial (default: 60 to 235, by the part)
+  --limit SECONDS        time limit of a trial (default: 60 to 480, by the part)
   --port N               use five ports from this one on (default: free ones)
   --profile DIR          write CPU profiles of the systems into this folder, which makes them slower
   --json FILE            write the figures of all trials as JSON

@@ -47,3 +47,8 @@ function readProc(pid: number, file: string): string {
     return "";
   }
 }
+
+/** The part of the resident memory that the kernel can't take back: all but the pages of mapped files. */
+export function anonymousMib(pid: number): number {
+  return statusMib(pid, "RssAnon");
+}

@@ -11,7 +11,7 @@ import { addReportCommands } from "./report-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./task-commands.ts";
 import { collect, LOG_LEVELS } from "./values.ts";
 import { packageVersion } from "./version.ts";
-import { holdYoungGeneration } from "./young-generation.ts";
+import { holdYoungGeneration } from "./heap-growth.ts";
 
 /** Runs `triad` with these arguments and returns its exit code. Never throws and never exits. */
 export async function runCli(args: readonly string[]): Promise<number> {

@@ -31,7 +31,7 @@ import { SegmentWriter, type WriteSet, type WriteStep } from "./wal-writer.ts";
 const SEGMENT_BYTES_DEFAULT: number = 8 * 1024 * 1024;
 /** A segment must hold the first batch, and consist of whole sectors. */
 export const SEGMENT_BYTES_MIN = 4096;
-const WINDOW_BYTES_DEFAULT: number = 32 * 1024 * 1024;
+const WINDOW_BYTES_DEFAULT: number = 8 * 1024 * 1024;
 /** Longer than the time between two batches under load, which prove each other. Short enough that a batch is rarely without proof. */
 export const SEAL_MS = 100;
 
