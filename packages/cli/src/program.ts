@@ -4,6 +4,7 @@ import { Argument, Command, CommanderError, Option, type OutputConfiguration } f
 import { addAccessCommands } from "./access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
 import { EXIT, errorLine, exitCodeOf } from "./exit-code.ts";
+import { holdYoungGeneration } from "./heap-growth.ts";
 import { addExamples } from "./help-examples.ts";
 import { nameClusterInHints } from "./hints.ts";
 import { note } from "./output.ts";
@@ -11,7 +12,6 @@ import { addReportCommands } from "./report-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./task-commands.ts";
 import { collect, LOG_LEVELS } from "./values.ts";
 import { packageVersion } from "./version.ts";
-import { holdYoungGeneration } from "./heap-growth.ts";
 
 /** Runs `triad` with these arguments and returns its exit code. Never throws and never exits. */
 export async function runCli(args: readonly string[]): Promise<number> {

@@ -99,6 +99,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
       .argument("<answer>", "the answer; converted to the type that the question asks for, such as a number"),
   )
     .option("--by <name>", "who answers; stored with the answer (default: your user name)")
+    .option("--reason <text>", "with the answer no to the approval of a tool: why. The model gets it")
     .option("--effect <n>", "the number of the question, if the task waits for several; `tasks show` lists them")
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>

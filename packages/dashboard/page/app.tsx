@@ -1,6 +1,7 @@
 /** The frame around every view: name, navigation, connection state, and the token form if the cluster asks for a token. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { lastChat } from "./chat/last-chat.ts";
 import { tokenWanted } from "./cluster.ts";
 import { clockTime, whole } from "./format.ts";
 import { link, overview } from "./live.ts";
@@ -146,10 +147,13 @@ function viewOf(route: Route): ComponentChildren {
 export function App() {
   const route = useRoute();
   const wanted = useStore(tokenWanted);
-  const cluster = useStore(overview, (view) => view?.cluster.cluster);
+  const cluster = useStore(overview, (view) => view?.cluster.team ?? view?.cluster.cluster);
   const isKnown = useStore(reader, (one) => one !== undefined);
   const closed = [...(useSeesAll() ? [] : [AGENTS, HISTORY]), ...(useMay("submit") ? [] : [TRY])];
-  const places = PLACES.filter((place) => !closed.includes(place));
+  const chat = useStore(lastChat);
+  const places = PLACES.filter((place) => !closed.includes(place)).map((place) =>
+    place === TRY ? { ...TRY, href: hrefs.try(chat) } : place,
+  );
   const isOpen = !closed.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);
   const identity = route.view === "conversation" ? route.id : route.view === "agent" ? route.name : "";

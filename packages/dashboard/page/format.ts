@@ -1,7 +1,7 @@
 /** Formats numbers and times for people, always with their unit. Pure: the current time is an argument. */
 import { number } from "@triad/protocol/words";
 
-export { duration, number, plural, usd, whole } from "@triad/protocol/words";
+export { costWords, duration, number, plural, usd, whole } from "@triad/protocol/words";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

@@ -1,4 +1,5 @@
 /** Formats numbers for people, always with their unit. Used by the page and the terminal. */
+import type { Usage } from "./task.ts";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -16,7 +17,16 @@ export function number(value: number): string {
 
 export const whole = (value: number): string => Math.round(value).toLocaleString("en-GB");
 
-export const usd = (value: number): string => (value === 0 ? "$0" : value < 0.01 ? `$${value.toPrecision(2)}` : `$${value.toFixed(2)}`);
+/** Small amounts keep two digits, such as $0.000042. */
+export function usd(value: number): string {
+  if (value === 0) return "$0";
+  return `$${value < 0.01 ? value.toLocaleString("en-GB", { minimumSignificantDigits: 2, maximumSignificantDigits: 2 }) : value.toFixed(2)}`;
+}
+
+/** Tokens cost nothing only if their model has no `price`. */
+export function costWords({ tokensIn, tokensOut, costUsd }: Usage): string {
+  return costUsd === 0 && tokensIn + tokensOut > 0 ? "unknown cost" : usd(costUsd);
+}
 
 export function duration(ms: number): string {
   if (!Number.isFinite(ms)) return "–";

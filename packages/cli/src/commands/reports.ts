@@ -1,5 +1,6 @@
 /** `triad questions`, `triad usage` and `triad history`. */
 import {
+  costWords,
   dueWords,
   type HistoryEntry,
   historyWords,
@@ -7,7 +8,6 @@ import {
   questionWords,
   TriadError,
   type UsageFilter,
-  usd,
   whole,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
@@ -54,7 +54,7 @@ export async function runUsage(flags: Flags): Promise<number> {
   const rows = [...report[`${per}s`], { name: "(all)", ...report.total }].map((row) => [
     row.name || "(reported by steps)",
     ...(per === "model" ? [] : [row.steps, row.failedAttempts]),
-    ...[row.calls, row.failedCalls, row.tokensIn + row.tokensOut, usd(row.costUsd)],
+    ...[row.calls, row.failedCalls, row.tokensIn + row.tokensOut, costWords(row)],
   ]);
   const title = per.toUpperCase();
   const head = [title, ...(per === "model" ? [] : ["STEPS", "FAILED"]), "CALLS", "CALLS FAILED", "TOKENS", "COST"];

@@ -25,6 +25,7 @@ const NUMBER_MAX = 999_999;
 type Flags = ClusterFlags & { readonly json?: boolean };
 
 export interface AnswerFlags extends Flags {
+  readonly reason?: string;
   readonly effect?: string;
   readonly member?: string;
   readonly by?: string;
@@ -35,7 +36,10 @@ export async function runTasksAnswer(id: string, answer: string, flags: AnswerFl
   const member = wholeOf("--member", flags.member, 0);
   const by = flags.by ?? userName();
   const options = { ...(n === undefined ? {} : { n }), ...(member === undefined ? {} : { member }), ...(by === undefined ? {} : { by }) };
-  const task = await (await connectCluster(flags)).answer(id, answer, options);
+  const { reason } = flags;
+  if (reason !== undefined && answer.trim().toLowerCase() !== "no")
+    throw new TriadError("TRIAD_USAGE", "tasks answer: --reason goes only with the answer no");
+  const task = await (await connectCluster(flags)).answer(id, reason === undefined ? answer : { no: reason }, options);
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
   return EXIT.done;

@@ -1,6 +1,6 @@
 /** `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list` shows the same by conversation. */
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { duration, type Labels, labelsOf, plural, RATING_SCORE, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
+import { costWords, duration, type Labels, labelsOf, plural, RATING_SCORE, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -63,7 +63,15 @@ function tableOf(rows: readonly TaskRow[], score: string | undefined): string {
 
 function cellsOf(row: TaskRow): readonly (string | number)[] {
   const took = Date.parse(row.endedAt ?? new Date().toISOString()) - Date.parse(row.openedAt);
-  return [row.task, statusOf(row), duration(took), usd(row.usage?.costUsd ?? 0), row.steps, row.lastAgent ?? "", row.input];
+  return [
+    row.task,
+    statusOf(row),
+    duration(took),
+    row.usage === undefined ? usd(0) : costWords(row.usage),
+    row.steps,
+    row.lastAgent ?? "",
+    row.input,
+  ];
 }
 
 /** For a delayed or sleeping task, adds the time at which it continues. */

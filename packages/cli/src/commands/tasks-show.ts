@@ -1,6 +1,6 @@
 /** `triad tasks show`: prints a task's input, what each step did, what it waits for, and how it ended. */
 import type { TaskView, TriadClient } from "@triad/client";
-import { begunAt, duration, plural, refusalWords, scoreWords, stepNumbers, TriadError, usd } from "@triad/protocol/words";
+import { begunAt, costWords, duration, plural, refusalWords, scoreWords, stepNumbers, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -112,7 +112,7 @@ function printSteps({ steps }: TaskView, told: readonly ShownStep[]): void {
     step.outcome,
     step.routing.score.toFixed(3),
     duration(Date.parse(step.finishedAt) - begunAt(byStep.get(step.joined?.from ?? step.n) ?? step)),
-    step.usage === undefined ? "" : usd(step.usage.costUsd),
+    step.usage === undefined ? "" : costWords(step.usage),
     step.output === "" && step.members !== undefined ? `(${plural(step.members.length, "answer")}, see below)` : step.output,
   ]);
   const head = ["STEP", "AGENT", "WORKER", "ATTEMPT", "OUTCOME", "SCORE", "TOOK", "COST", "OUTPUT"];

@@ -2,6 +2,7 @@
 import type { AttemptView, EffectView, OpenStepView, StepDetailView, StepView, TaskView } from "@triad/client";
 import {
   answererOf,
+  costWords,
   duration,
   effectKind,
   effectWords,
@@ -85,7 +86,7 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   const took = startedAt === undefined || endedAt === undefined ? "" : duration(Date.parse(endedAt) - Date.parse(startedAt));
   const facts = [
     took,
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, usd(usage.costUsd)]),
+    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
     ...(call === undefined ? [] : [usd(call.costUsd)]),
     state === "done" ? "" : state === "waiting" && endedBy === "time" ? "sleeps" : STATES[state],
   ].filter((fact) => fact !== "");
@@ -133,5 +134,5 @@ export function usageLine({ usage, steps }: TaskView, open: ShownStep | undefine
   const sum = (of: (one: (typeof used)[number]) => number): number => used.reduce((total, one) => total + of(one), 0);
   const [tokensIn, tokensOut] = [sum((one) => one.tokensIn), sum((one) => one.tokensOut)];
   if (tokensIn + tokensOut === 0) return undefined;
-  return `${usd(sum((one) => one.costUsd))} for ${whole(tokensIn)} + ${whole(tokensOut)} tokens`;
+  return `${costWords({ tokensIn, tokensOut, costUsd: sum((one) => one.costUsd) })} for ${whole(tokensIn)} + ${whole(tokensOut)} tokens`;
 }

@@ -1,7 +1,14 @@
 /** One task as a turn of a chat: what was asked, what each agent said, and the questions in between. */
-import type { QuestionList, StepView, TaskTimelineView, TaskView } from "@triad/protocol/words";
-import { useLayoutEffect, useRef } from "preact/hooks";
-import { duration, usd, whole } from "../format.ts";
+import {
+  type QuestionList,
+  roundWords,
+  type StepView,
+  type TaskTimelineView,
+  type TaskView,
+  type TranscriptEvent,
+} from "@triad/protocol/words";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { costWords, duration, whole } from "../format.ts";
 import { questionNews } from "../open-questions.ts";
 import { Id } from "../parts/copy-id.tsx";
 import { GoesOn } from "../parts/goes-on.tsx";
@@ -12,6 +19,7 @@ import { askedOf, Questions } from "../parts/questions.tsx";
 import { Failed } from "../parts/states.tsx";
 import { TaskStatus } from "../parts/status.tsx";
 import { Asked, Change } from "../parts/task-lines.tsx";
+import { Round } from "../parts/transcript.tsx";
 import { useAnswer } from "../parts/use-answer.ts";
 import { useChanges } from "../parts/use-changes.ts";
 import { idempotencyKey, useSending } from "../parts/use-sending.ts";
@@ -32,6 +40,20 @@ function Said({ step: { n, agent, output, facts, outcome }, view }: { readonly s
       </p>
       {output === "" ? null : <LongText text={output} label="Answer" />}
       {Object.keys(facts).length === 0 ? null : <NamedValues of={facts} />}
+    </div>
+  );
+}
+
+/** What a model said and called in one round. */
+function Called({ event: { by, text, seq } }: { readonly event: TranscriptEvent }) {
+  const round = useMemo(() => roundWords(text), [text]);
+  if (round.calls.length === 0) return null;
+  return (
+    <div class="said is-round">
+      <p class="quiet">
+        <strong>{by}</strong>
+      </p>
+      <Round round={round} label={`Event ${seq}`} />
     </div>
   );
 }
@@ -90,7 +112,7 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
         {endedAt === undefined ? null : <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>}
         {usage === undefined || usage.tokensIn + usage.tokensOut === 0 ? null : (
           <span>
-            {whole(usage.tokensIn + usage.tokensOut)} tokens, {usd(usage.costUsd)}
+            {whole(usage.tokensIn + usage.tokensOut)} tokens, {costWords(usage)}
           </span>
         )}
         {status === "completed" ? (
@@ -107,11 +129,13 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
 
 export interface TurnProps extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt"> {
   readonly conversation: string;
+  /** Its latest events of the type `round`. */
+  readonly rounds: readonly TranscriptEvent[];
   /** Only one turn has a stream, because a browser opens few connections to a server. */
   readonly isFollowed: boolean;
 }
 
-export function Turn({ task, conversation, input, status, endedAt, asked = [], isFollowed }: TurnProps) {
+export function Turn({ task, conversation, input, status, endedAt, asked = [], rounds, isFollowed }: TurnProps) {
   const path = `/v1/tasks/${encodeURIComponent(task)}`;
   const live = useLiveText(task, isFollowed);
   const changes = useChanges((row) => row.task === task || row.calledBy?.task === task, READ_EVERY_MS, task);
@@ -136,6 +160,8 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
       </ul>
     );
   };
+  const callsIn = (n: number, from = n) =>
+    rounds.filter(({ step }) => step >= from && step <= n).map((event) => <Called key={`round ${event.seq}`} event={event} />);
   return (
     <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
@@ -146,7 +172,11 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], i
         {view &&
           steps
             .slice(-STEPS_SHOWN)
-            .flatMap((step) => [answersIn(step.n, step.joined?.from), <Said key={step.n} step={step} view={view} />])}
+            .flatMap((step) => [
+              answersIn(step.n, step.joined?.from),
+              ...callsIn(step.n, step.joined?.from),
+              <Said key={step.n} step={step} view={view} />,
+            ])}
       </div>
       {isOver || live.step <= last || live.text === "" ? null : (
         <div class="said">

@@ -1,5 +1,5 @@
 /** The buttons, the text field or the form with which a person answers a question. */
-import type { Json, WaitingView } from "@triad/protocol/words";
+import { type Json, limits, type WaitingView } from "@triad/protocol/words";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type AnswerKind, answerKind } from "../answer-kind.ts";
 import { formFields } from "../form-fields.ts";
@@ -44,7 +44,7 @@ export function AnswerControls(props: AnswerControlsProps) {
 /** While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too many. */
 function Choices({
   name,
-  waiting: { tool },
+  waiting: { tool, approval },
   isOpen,
   send,
   choices,
@@ -55,6 +55,10 @@ function Choices({
     if (isChanging !== undefined) place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
   }, [isChanging]);
   const fields = formFields(tool?.schema, tool?.arguments);
+  const [draft, type] = useDraft(`${name} reason`);
+  const reason = draft.get("reason")?.trim() ?? "";
+  const choose = ({ name, value }: (typeof choices)[number]): void =>
+    value === "no" && reason !== "" ? send({ done: { no: reason } }, `no: ${reason}`) : send({ done: value }, name);
   const approve = (changed: Json): void => send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
   return (
     <div ref={place} class="choices">
@@ -74,7 +78,7 @@ function Choices({
       ) : (
         <>
           {choices.map((choice) => (
-            <button key={choice.name} type="button" class="choice" dir="auto" onClick={() => send({ done: choice.value }, choice.name)}>
+            <button key={choice.name} type="button" class="choice" dir="auto" onClick={() => choose(choice)}>
               {choice.name}
             </button>
           ))}
@@ -83,6 +87,18 @@ function Choices({
               Change arguments
             </button>
           )}
+          {approval === true ? (
+            <input
+              class="grows"
+              dir="auto"
+              aria-label="Reason for no"
+              placeholder="With no: the reason, for the model"
+              maxLength={limits.REASON_LENGTH_MAX}
+              value={draft.get("reason") ?? ""}
+              readOnly={!isOpen}
+              onInput={(event) => type("reason", event.currentTarget.value)}
+            />
+          ) : null}
         </>
       )}
     </div>

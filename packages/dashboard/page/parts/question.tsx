@@ -1,13 +1,15 @@
 /** A question to a person, with the means to answer it, and what became of it. */
-import { questionWords, textOf, type WaitingView } from "@triad/protocol/words";
+import { type OpenQuestion, questionWords, textOf, type WaitingView } from "@triad/protocol/words";
+import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { RequestError } from "../cluster.ts";
 import { dateTime } from "../format.ts";
 import { personName } from "../person.ts";
 import { questionEnd } from "../question-end.ts";
 import { useMay } from "../reader.ts";
+import { hrefs } from "../route.ts";
 import type { ShownStep } from "../step-times.ts";
-import { Due } from "./ago.tsx";
+import { Ago, Due } from "./ago.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
 import { LongText } from "./long-text.tsx";
 import { NamedValues } from "./named-values.tsx";
@@ -25,7 +27,7 @@ export interface Asked {
   readonly task: string;
   readonly waiting: WaitingView;
   /** The task's input and address, where the view does not show the task itself. */
-  readonly about?: { readonly text: string; readonly href: string; readonly user?: string | undefined };
+  readonly about?: Pick<OpenQuestion, "conversation" | "askedAt"> & { readonly text: string; readonly user?: string | undefined };
   /** If the task's own deadline counts too. */
   readonly dueAt?: string | undefined;
 }
@@ -36,6 +38,8 @@ export interface QuestionProps extends Asked {
   readonly isListed: boolean;
   /** Gets what became of the reader's answer, also if the question is no longer shown by then. */
   readonly onSent?: (sent: Sent) => void;
+  /** Stands below the answers. */
+  readonly children?: ComponentChildren;
 }
 
 /** How the question ended without this reader. Reads the step only if the view's data no longer has the question. */
@@ -93,7 +97,7 @@ export function Question(props: QuestionProps) {
       {about === undefined ? null : (
         <div id={`${label}-about`}>
           <p class="question-about" dir="auto">
-            <a href={about.href}>{about.text}</a>
+            <a href={hrefs.conversation(about.conversation, task)}>{about.text}</a>
           </p>
           <small class="quiet">
             Task <code>{task}</code>
@@ -103,6 +107,7 @@ export function Question(props: QuestionProps) {
                 for <bdi>{about.user}</bdi>
               </>
             )}
+            , asked <Ago at={about.askedAt} />
           </small>
         </div>
       )}
@@ -123,6 +128,7 @@ export function Question(props: QuestionProps) {
         <Progress sent={sent} done="Answered" end={end} />
       </div>
       {sent.state === "refused" ? <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} /> : null}
+      {props.children}
     </fieldset>
   );
 }

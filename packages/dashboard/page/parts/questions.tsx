@@ -10,6 +10,7 @@ import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
 import { useStore } from "../store.ts";
 import { type Asked, Question } from "./question.tsx";
+import { FoldedContext } from "./question-context.tsx";
 import { Failed } from "./states.tsx";
 
 /** With so many questions in the list, further ones wait until the reader removes those that are over. */
@@ -32,8 +33,8 @@ export function Name() {
   );
 }
 
-export function askedOf({ task, conversation, input, user, dueAt, waiting }: OpenQuestion): Asked {
-  return { task, waiting, dueAt, about: { text: input || task, href: hrefs.conversation(conversation, task), user } };
+export function askedOf({ task, conversation, input, user, askedAt, dueAt, waiting }: OpenQuestion): Asked {
+  return { task, waiting, dueAt, about: { text: input || task, conversation, askedAt, user } };
 }
 
 export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string =>
@@ -65,7 +66,9 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
       <ul ref={list} tabIndex={-1} aria-label="Questions">
         {[...kept.current].map(([name, asked]) => (
           <li key={name}>
-            <Question {...asked} name={name} isListed={listed.has(name)} />
+            <Question {...asked} name={name} isListed={listed.has(name)}>
+              {asked.about && <FoldedContext conversation={asked.about.conversation} />}
+            </Question>
           </li>
         ))}
       </ul>

@@ -8,7 +8,7 @@ import {
   effectWords,
   modelCallWords,
 } from "@triad/protocol/words";
-import { bytes, duration, shortId, usd, whole } from "../format.ts";
+import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
 import type { StepAction, StepTimes } from "../step-times.ts";
 import { FactChips } from "./fact-chips.tsx";
@@ -48,7 +48,8 @@ function Place({ action, times }: { readonly action: StepAction; readonly times:
 function Called({ call: { task, conversation, status, costUsd } }: { readonly call: CalledView }) {
   return (
     <p class="quiet">
-      <a href={hrefs.conversation(conversation, task)}>{shortId(task)}</a> · {status} · {usd(costUsd)}
+      <a href={hrefs.conversation(conversation, task)}>{shortId(task)}</a> · {status}
+      {costUsd === 0 ? "" : ` · ${usd(costUsd)}`}
     </p>
   );
 }
@@ -119,7 +120,7 @@ function Figures({ action }: { readonly action: StepAction }) {
   const usage = "effect" in action ? action.effect.usage : undefined;
   const figures = [
     ...(Number.isNaN(took) ? [] : [duration(took)]),
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, usd(usage.costUsd)]),
+    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
   ];
   return <span class="quiet">{figures.join(" · ")}</span>;
 }

@@ -1,7 +1,7 @@
 /** The details of a step, also of a running or failed one: what it waits for, its actions, results and changed facts, why this agent got it, and its prompt. */
 import { type StepDetailView, verdictWords } from "@triad/protocol/words";
 import { useEffect, useRef } from "preact/hooks";
-import { bytes, duration, number, percent, plural, usd, whole } from "../format.ts";
+import { bytes, costWords, duration, number, percent, plural, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
 import { isCommitted, type ShownStep, type StepTimes, timesOf } from "../step-times.ts";
@@ -54,7 +54,7 @@ function Figures({ step, times }: { readonly step: ShownStep; readonly times: St
     ["took", to === undefined ? "not finished" : `${duration(to - from)}${waited}`],
     ["began", Number.isNaN(from) ? "not yet" : <Ago at={new Date(from).toISOString()} />],
     ["tokens", tokensIn + tokensOut === 0 ? "none" : `${whole(tokensIn)} in, ${whole(tokensOut)} out`],
-    ["cost", usd(costUsd)],
+    ["cost", costWords({ tokensIn, tokensOut, costUsd })],
   ];
   return <FigureList of={figures} />;
 }

@@ -8,7 +8,7 @@ import {
   type TaskTimelineView,
   textOf,
 } from "@triad/protocol/words";
-import { duration, plural, shortId, usd, whole } from "../format.ts";
+import { costWords, duration, plural, shortId, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
 import { Ago } from "./ago.tsx";
@@ -71,7 +71,7 @@ function figuresOf(task: TaskTimelineView): string {
   return [
     ...(endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`]),
     plural(stepCount(task), "step"),
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, usd(usage.costUsd)]),
+    ...(usage === undefined ? [] : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, costWords(usage)]),
   ].join(" · ");
 }
 

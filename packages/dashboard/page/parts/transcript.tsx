@@ -13,7 +13,7 @@ import { TaskStatus } from "./status.tsx";
 /** The latest events, shown at first. */
 export const EVENTS_SHOWN = 60;
 
-function Round({ round: { text, calls, reply }, label }: { readonly round: RoundWords; readonly label: string }) {
+export function Round({ round: { text, calls, reply }, label }: { readonly round: RoundWords; readonly label: string }) {
   return (
     <>
       {text === "" ? null : <LongText text={text} label={label} />}
@@ -43,12 +43,12 @@ function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonl
   return <a href={href}>{`${what}step ${step}`}</a>;
 }
 
-function Event({ event, id, isChosen }: { readonly event: TranscriptEvent; readonly id: string; readonly isChosen: boolean }) {
+export function Event({ event, id, isChosen }: { readonly event: TranscriptEvent; readonly id: string; readonly isChosen?: boolean }) {
   const { seq, type, task, step, by, text, at, facts } = event;
   const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
   const label = `Event ${seq}`;
   return (
-    <li id={`event-${seq}`} class={`event is-${type} ${isChosen ? "is-chosen" : ""}`}>
+    <li id={isChosen === undefined ? undefined : `event-${seq}`} class={`event is-${type} ${isChosen === true ? "is-chosen" : ""}`}>
       <p class="event-head">
         {type === "ended" ? <TaskStatus status={text.split(":", 1)[0] ?? ""} /> : <strong>{type === "opened" ? "asked" : by}</strong>}
         <span class="quiet">

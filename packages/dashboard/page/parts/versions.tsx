@@ -62,7 +62,7 @@ function Row({ one }: { readonly one: VersionView }) {
       <td class="num">{whole(one.failures)}</td>
       <td class="num">{one.quality === null ? NOTHING : number(one.quality)}</td>
       <td class="num">{one.latencyMs === null ? NOTHING : duration(one.latencyMs)}</td>
-      <td class="num">{one.costUsd === null ? NOTHING : usd(one.costUsd)}</td>
+      <td class="num">{one.costUsd === null || one.costUsd === 0 ? NOTHING : usd(one.costUsd)}</td>
     </tr>
   );
 }

@@ -1,11 +1,11 @@
-/** Shows one agent: its triple, its qualities over time, and its recent steps. */
+/** Shows one agent: its definition, its triple, its qualities over time, and its recent steps. */
 import type { AgentView as Agent, AgentHistoryView } from "@triad/protocol/words";
 import { duration, number, percent, plural, shortId, usd, whole } from "../format.ts";
+import { AgentDefinition } from "../parts/agent-definition.tsx";
 import { AgentState } from "../parts/agent-state.tsx";
 import { Ago } from "../parts/ago.tsx";
 import { Answered } from "../parts/answered.tsx";
 import { Columns } from "../parts/columns.tsx";
-import { LongText } from "../parts/long-text.tsx";
 import { QualityLines } from "../parts/quality-lines.tsx";
 import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
@@ -29,7 +29,7 @@ function Capabilities({ agent }: { readonly agent: Agent }) {
               <td class="num">{percent(known.done)}</td>
               <td class="num">{whole(known.samples)}</td>
               <td class="num">{duration(known.latencyMs)}</td>
-              <td class="num">{usd(known.costUsd)}</td>
+              <td class="num">{known.costUsd === 0 ? "–" : usd(known.costUsd)}</td>
             </tr>
           ))}
         </tbody>
@@ -67,10 +67,10 @@ function Recent({ history }: { readonly history: AgentHistoryView }) {
   );
 }
 
-function History({ history }: { readonly history: AgentHistoryView }) {
+function History({ history, hasSkills }: { readonly history: AgentHistoryView; readonly hasSkills: boolean }) {
   return (
     <>
-      <section aria-labelledby="quality">
+      <section aria-labelledby="quality" hidden={!hasSkills}>
         <h2 id="quality">Quality over outcomes</h2>
         <p class="quiet">As recorded by this coordinator since it started, with at most one point per second.</p>
         {history.points.length === 0 ? (
@@ -102,7 +102,7 @@ export function AgentView({ name }: { readonly name: string }) {
 }
 
 function AgentSheet({ agent, history }: { readonly agent: Agent; readonly history: Answer<AgentHistoryView> }) {
-  const { prompt, context } = agent.triple;
+  const { context } = agent.triple;
   const skills = Object.keys(agent.triple.capabilities);
   return (
     <div class="stack">
@@ -117,15 +117,16 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
           <a href={hrefs.tasks({ agent: agent.id })}>Its tasks</a>
         </p>
       </header>
-      <section aria-labelledby="capabilities">
-        <h2 id="capabilities">Skills</h2>
-        <p class="lead">
-          {skills.length === 0
-            ? "It declares no skills."
-            : `It declares ${plural(skills.length, "skill")}; the figures start with its author's estimates and are corrected by outcomes.`}
-        </p>
-        {skills.length === 0 ? null : <Capabilities agent={agent} />}
-      </section>
+      <AgentDefinition agent={agent} />
+      {skills.length === 0 ? null : (
+        <section aria-labelledby="capabilities">
+          <h2 id="capabilities">Skills</h2>
+          <p class="lead">
+            It declares {plural(skills.length, "skill")}; the figures start with its author's estimates and are corrected by outcomes.
+          </p>
+          <Capabilities agent={agent} />
+        </section>
+      )}
       <section aria-labelledby="context">
         <h2 id="context">Context vector</h2>
         {context.steps === 0 || context.dim === 0 ? (
@@ -140,17 +141,9 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
           </p>
         )}
       </section>
-      <section aria-labelledby="prompt">
-        <h2 id="prompt">{agent.instructed === undefined ? `Prompt, version ${prompt.version}` : "Instructions"}</h2>
-        {agent.instructed !== undefined && prompt.template === "" ? (
-          <p class="quiet">A function writes them anew for each call of the model.</p>
-        ) : (
-          <LongText text={prompt.template} label={agent.instructed === undefined ? "Prompt template" : "Instructions"} />
-        )}
-      </section>
       {/* Last, because it is long. */}
       <Answered answer={history} what="its history">
-        {(seen) => <History history={seen} />}
+        {(seen) => <History history={seen} hasSkills={skills.length > 0} />}
       </Answered>
     </div>
   );

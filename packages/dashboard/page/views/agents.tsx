@@ -1,4 +1,4 @@
-/** Shows which agent is good at what. */
+/** Shows how the agents work together, and which is good at what. */
 import type { AgentView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
@@ -6,6 +6,7 @@ import { AgentState } from "../parts/agent-state.tsx";
 import { Answered } from "../parts/answered.tsx";
 import { HeatMap } from "../parts/heat-map.tsx";
 import { Empty } from "../parts/states.tsx";
+import { TeamGraph } from "../parts/team-graph.tsx";
 import { useAgentChanges } from "../parts/use-agent-changes.ts";
 import { useAnswer } from "../parts/use-answer.ts";
 import { attemptsInWords } from "../quality-words.ts";
@@ -59,7 +60,8 @@ function Agents({ listed, like, find }: { readonly listed: Listed; readonly like
         </Empty>
       ) : (
         <>
-          <section aria-labelledby="heat">
+          <TeamGraph agents={agents} />
+          <section aria-labelledby="heat" hidden={agents.every(({ triple }) => Object.keys(triple.capabilities).length === 0)}>
             <h2 id="heat">Quality at each skill</h2>
             <p class="quiet lead">From 0 to 1. A stronger colour is better, a greyer one is less certain.</p>
             <HeatMap agents={agents} />
@@ -73,6 +75,7 @@ function Agents({ listed, like, find }: { readonly listed: Listed; readonly like
                   </h2>
                   <AgentState agent={agent} />
                 </header>
+                {agent.description === undefined ? null : <p dir="auto">{agent.description}</p>}
                 <p class="quiet">
                   {attemptsInWords(agent)}, {plural(agent.actors, "conversation")} under way, on {plural(agent.workers.length, "worker")}
                 </p>

@@ -13,6 +13,7 @@ import { Due } from "../parts/ago.tsx";
 import { Answered } from "../parts/answered.tsx";
 import { NoticeSwitch } from "../parts/notices.tsx";
 import { Question, refusalOf } from "../parts/question.tsx";
+import { QuestionContext } from "../parts/question-context.tsx";
 import { askedOf, Name, nameOf } from "../parts/questions.tsx";
 import { Empty } from "../parts/states.tsx";
 import { Shape } from "../parts/status.tsx";
@@ -168,6 +169,12 @@ function Desk({ list, readMore }: { readonly list: QuestionList; readonly readMo
         )}
         <Receipts of={receipts} />
       </section>
+      {shown === undefined ? null : (
+        <section aria-labelledby="context">
+          <h2 id="context">Conversation and facts</h2>
+          <QuestionContext conversation={shown.conversation} />
+        </section>
+      )}
       {open.length === 0 ? null : (
         <div>
           <List open={open} at={at} choose={choose} />

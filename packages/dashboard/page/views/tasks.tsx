@@ -2,7 +2,7 @@
 import type { AgentView, TaskRow, TaskView } from "@triad/protocol/words";
 import { questionWords, TASK_STATUSES } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { duration, plural, usd, whole } from "../format.ts";
+import { costWords, duration, plural, whole } from "../format.ts";
 import { Ago } from "../parts/ago.tsx";
 import { Columns } from "../parts/columns.tsx";
 import { Id } from "../parts/copy-id.tsx";
@@ -163,7 +163,7 @@ function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) 
       </td>
       <td class="col-steps">{plural(row.steps, "step")}</td>
       <td class="col-took num">{took === undefined ? "–" : duration(took)}</td>
-      <td class="col-cost num">{row.usage === undefined ? "–" : usd(row.usage.costUsd)}</td>
+      <td class="col-cost num">{row.usage === undefined ? "–" : costWords(row.usage)}</td>
       <td class="col-when">
         <Ago at={row.endedAt ?? row.openedAt} />
       </td>

@@ -1,7 +1,8 @@
 /** A chat to try agents. Its conversation is in the address and its turns are in the cluster, so it can be reloaded and passed on. */
-import type { AcceptedTask, ConversationView, TimelineView } from "@triad/protocol/words";
+import type { AcceptedTask, ConversationView, TimelineView, TranscriptEvent } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Decision } from "../chat/decision.tsx";
+import { lastChat } from "../chat/last-chat.ts";
 import { NO_ORDER, type Order, orderBefore, readOrder } from "../chat/order.ts";
 import { OrderForm } from "../chat/order-form.tsx";
 import { Turn } from "../chat/turn.tsx";
@@ -17,6 +18,9 @@ import { hrefs } from "../route.ts";
 import { isCommitted, type ShownStep } from "../step-times.ts";
 
 const TURNS_SHOWN = 10;
+/** The tool calls are read from the latest events of the conversation. */
+const EVENTS_OF_TURN = 8;
+const EVENTS_MAX = 200;
 const READ_EVERY_MS = 300;
 /** A reader who is so near to the end of the chat stays there as it grows. */
 const NEAR_PIXELS = 40;
@@ -49,6 +53,15 @@ function Turns({ conversation, accepted }: { readonly conversation: string; read
   const [count, setCount] = useState(TURNS_SHOWN);
   const version = useChanges((row) => row.conversation === conversation, READ_EVERY_MS, conversation);
   const { value, error, again } = useAnswer<TimelineView>(`/v1/conversations/${encodeURIComponent(conversation)}/timeline`, version);
+  const last = Math.min(EVENTS_MAX, EVENTS_OF_TURN * (count + accepted.length));
+  const said = useAnswer<ConversationView>(`/v1/conversations/${encodeURIComponent(conversation)}?last=${last}`, version);
+  // The earlier page stays while a longer one is read.
+  const events = useRef<readonly TranscriptEvent[]>([]);
+  events.current = said.value?.events ?? events.current;
+  const rounds = Map.groupBy(
+    events.current.filter(({ type }) => type === "round"),
+    ({ task }) => task,
+  );
   const known = value?.tasks ?? [];
   // The timeline has only the last tasks, so only messages after those can be new.
   const turns = [...known, ...accepted.slice(accepted.findLastIndex(({ task }) => known.some((one) => one.task === task)) + 1)];
@@ -66,7 +79,13 @@ function Turns({ conversation, accepted }: { readonly conversation: string; read
         ) : null}
         <ol>
           {turns.slice(Math.max(0, hidden)).map((turn) => (
-            <Turn key={turn.task} {...turn} conversation={conversation} isFollowed={turn === followed} />
+            <Turn
+              key={turn.task}
+              {...turn}
+              conversation={conversation}
+              rounds={rounds.get(turn.task) ?? []}
+              isFollowed={turn === followed}
+            />
           ))}
         </ol>
         {turns.length > 0 ? null : error === undefined ? <Loading what="the conversation" /> : <Failed error={error} onRetry={again} />}
@@ -148,6 +167,7 @@ export function TryView(props: TryProps) {
     setInput(input);
     setOrder(before);
   });
+  useEffect(() => lastChat.set(conversation), [conversation]);
   const field = useRef<HTMLTextAreaElement>(null);
   // A phone's keyboard would cover the chat, and has no Shift+Enter.
   const hasKeys = !matchMedia("(pointer: coarse)").matches;

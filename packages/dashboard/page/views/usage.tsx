@@ -1,7 +1,7 @@
 /** Costs and errors by agent, model and day. A click on an agent or a model narrows all tables to it. */
 import type { UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
-import { percent, plural, usd, whole } from "../format.ts";
+import { costWords, percent, plural, whole } from "../format.ts";
 import { Answered } from "../parts/answered.tsx";
 import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
@@ -39,7 +39,7 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
     if (sum === "costUsd")
       return (
         <>
-          {usd(row.costUsd)}
+          {costWords(row)}
           <span class="share only-wide">
             <span style={{ width: `${(100 * row.costUsd) / most}%` }} />
           </span>
@@ -118,7 +118,7 @@ function Report({
   const sums = choice.model === "" ? ALL_SUMS : MODEL_SUMS;
   const shareOf = (part: number, all: number, what: string): string => `${percent(part / Math.max(1, all))} of ${plural(all, what)}`;
   const figures: readonly (readonly [Sum, string, string])[] = [
-    ["costUsd", usd(total.costUsd), plural(total.tokensIn + total.tokensOut, "token")],
+    ["costUsd", costWords(total), plural(total.tokensIn + total.tokensOut, "token")],
     ["failedAttempts", whole(total.failedAttempts), shareOf(total.failedAttempts, total.steps + total.failedAttempts, "attempt")],
     ["failedCalls", whole(total.failedCalls), shareOf(total.failedCalls, total.calls, "model call")],
   ];

@@ -4,7 +4,8 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { Tool } from "../../turn.ts";
-import { ToolRefused, type ToolUse } from "./tool-call.ts";
+import { ToolRefused } from "./approval.ts";
+import type { ToolUse } from "./tool-call.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Approval<Args extends readonly unknown[]> = boolean | ((...args: Args) => boolean | PromiseLike<boolean>) | undefined;

@@ -1,8 +1,8 @@
 /** Calls a tool that a model has asked for. What goes wrong is told to the model, unless it must end the step. */
 import type { Json } from "@triad/protocol";
 import type { GeneratedToolCall, Tool } from "../../turn.ts";
-import { changeNote, withChangeNote } from "../calls/approval.ts";
-import { asJson, callTool, endsStep, type ToolPorts, ToolRefused, type ToolUse } from "../calls/tool-call.ts";
+import { changeNote, ToolRefused, withChangeNote } from "../calls/approval.ts";
+import { asJson, callTool, endsStep, type ToolPorts, type ToolUse } from "../calls/tool-call.ts";
 import { inputOf } from "../calls/tool-input.ts";
 import type { ToolCall, ToolRound } from "../model.ts";
 import { failureOf } from "../results/step-failure.ts";

@@ -1,5 +1,5 @@
 /** Converts agents and routing decisions from records of the state to answers of the API. Pure functions. */
-import type { AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
+import type { AgentManifest, AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records.ts";
 
 export function agentView(agent: AgentRecord, profile: Float32Array, workers: readonly string[], actors: number): AgentView {
@@ -9,7 +9,7 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
   for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(agent.skills)) {
     capabilities[skill] = { quality, done, samples, latencyMs, costUsd };
   }
-  const { instructed, handoffs, calls, isEntry, internal } = agent.manifest;
+  const { instructed, handoffs, calls, isEntry, internal, description, model, toolTexts } = agent.manifest;
   return {
     id: agent.manifest.name,
     workers,
@@ -19,6 +19,10 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
     ...(agent.versions === undefined
       ? {}
       : { versions: agent.versions.map((figures) => ({ version: figures.version, ...figuresView(figures) })) }),
+    ...(description !== undefined && { description }),
+    ...(model !== undefined && { model }),
+    ...(toolTexts && { tools: toolsOf(agent.manifest) }),
+    ...(agent.handedTo && { handedTo: Object.fromEntries(agent.handedTo) }),
     ...(instructed && { instructed }),
     ...(handoffs && { handoffs }),
     ...(calls && { calls }),
@@ -30,6 +34,15 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
       capabilities,
     },
   };
+}
+
+/** A text is the words of the tool's name, a colon and its description. */
+function toolsOf({ toolTexts = [], toolNames = [] }: AgentManifest): NonNullable<AgentView["tools"]> {
+  return toolTexts.map((text, i) => {
+    const [words = "", ...description] = text.split(": ");
+    const { name = words, asks } = toolNames[i] ?? {};
+    return { name, description: description.join(": "), ...(asks === undefined ? {} : { needsApproval: asks }) };
+  });
 }
 
 export function explainView(agent: string, decision: RoutingDecision, requires: Requirements | undefined): ExplainView {

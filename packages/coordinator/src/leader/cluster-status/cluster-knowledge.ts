@@ -147,9 +147,11 @@ export class ClusterKnowledge {
     const newest = fresh.filter((status) => status.term === term);
     // A paused leader of an older term still believes that it leads. Only the highest term counts.
     const leader = newest.find((status) => status.role === "leader")?.id ?? newest.find((status) => status.leader !== "")?.leader ?? "";
+    const team = this.ports.state.team()?.name;
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
       cluster: this.ports.cluster,
+      ...(team === undefined ? {} : { team }),
       level: this.ports.level(),
       leader: leader === "" ? null : leader,
       ...(leader === "" ? { noLeaderSince: iso(this.ports.clock.wallMs() - (nowMs - (this.ledMs ?? this.startedMs))) } : {}),

@@ -6,6 +6,10 @@ import type { EffectRecord, Member } from "../../rules/state/records.ts";
 /** Differs for each time that a step asks at the same place: after a failed attempt, or after a call that was repeated and is in doubt again. */
 export const questionId = ({ startedAt = 0, round }: EffectRecord): string => `${startedAt}-${round}`;
 
+/** Whether the question is the approval of a tool, and not one that the tool itself asks. */
+export const approvesTool = ({ name, toolCall, answer }: EffectRecord): boolean =>
+  name === "ask" && toolCall !== undefined && answer?.choices?.includes("no") === true;
+
 export function waitingView(step: number, { member, agent }: Member, effect: EffectRecord): WaitingView {
   const { n, name, question, answer, until, input } = effect;
   const schema = answer?.schema === undefined ? undefined : schemaOf(answer.schema);
@@ -18,6 +22,7 @@ export function waitingView(step: number, { member, agent }: Member, effect: Eff
     ...(tool === undefined
       ? {}
       : { tool: { name: tool.name, arguments: schemaOf(tool.arguments) ?? null, schema: schemaOf(tool.schema) ?? {} } }),
+    ...(approvesTool(effect) ? { approval: true } : {}),
     ...(until === undefined ? {} : { until: iso(until) }),
     // The input of a question is the question itself.
     ...(question !== null || input === undefined ? {} : { input }),

@@ -95,6 +95,7 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
     steps: before?.steps ?? 0,
     ...(before?.latest === undefined ? {} : { latest: before.latest }),
     ...(before?.failures === undefined ? {} : { failures: before.failures }),
+    ...(before?.handedTo === undefined ? {} : { handedTo: before.handedTo }),
     ...(before?.versions === undefined ? {} : { versions: before.versions }),
   };
 }

@@ -118,6 +118,9 @@ export const waitingView = z.object({
   tool: optional(z.object({ name: z.string(), arguments: json, schema: json.describe("JSON Schema of the arguments.") })).describe(
     'The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments.',
   ),
+  approval: optional(
+    z.literal(true).describe('It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets.'),
+  ),
   until: optional(time).describe("After this time, the step goes on without an answer."),
   input: optional(z.string()).describe("For a call whose outcome is unknown: the beginning of its input, as JSON text."),
 });

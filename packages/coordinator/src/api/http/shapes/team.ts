@@ -96,6 +96,12 @@ export const agentView = z
     versions: optional(z.array(z.object({ version: z.string(), ...versionFiguresView.shape }))).describe(
       "Its latest versions, the newest last.",
     ),
+    description: optional(z.string()),
+    model: optional(z.string()),
+    tools: optional(z.array(z.object({ name: z.string(), description: z.string(), needsApproval: optional(z.boolean()) }))).describe(
+      "The tools that it lists. Without `instructions`, a name is given in words, such as `find trip`, and `needsApproval` is absent.",
+    ),
+    handedTo: optional(z.record(z.string(), whole)).describe("How often it has handed off to each agent, for the 32 latest receivers."),
     instructed: optional(z.enum(["rounds", "step"])).describe(
       "Set if `triple.prompt.template` holds its `instructions`. That is empty if they are a function. `rounds`: Triad runs its model " +
         "and its tools. `step`: it has its own code.",
@@ -165,6 +171,7 @@ export const modelLineView = z.object({
 export const clusterView = z
   .object({
     cluster: z.string(),
+    team: optional(z.string()).describe("The name of its team."),
     level: optional(whole).describe("The feature level: the release whose rules the cluster follows."),
     leader: z.string().nullable(),
     term: whole,
