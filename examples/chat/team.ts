@@ -10,20 +10,14 @@ const refund = defineTool({
   execute: ({ order }, { key }) => ({ order, receipt: key.slice(0, 8) }),
 });
 
-const assistant = defineAgent({
-  name: "assistant",
-  model: process.env["CHAT_MODEL"] ?? simulatedModel,
-  prompt: { template: "{{input:text:required}}" },
-  async step(turn) {
-    const chooseOrder = defineTool({
-      description: "lets the customer choose one of their orders",
-      inputSchema: z.object({}),
-      execute: () => turn.ask("Which order do you mean?", { choices: ["lamp", "kettle"] }),
-    });
-    const system = "You help the customers of a shop.";
-    const { text } = await turn.generate({ system, messages: turn.messages(), tools: { chooseOrder, refund }, stream: true });
-    return turn.finish({ output: text });
-  },
+const chooseOrder = defineTool({
+  description: "lets the customer choose one of their orders",
+  inputSchema: z.object({}),
+  execute: (_, { turn }) => turn.ask("Which order do you mean?", { choices: ["lamp", "kettle"] }),
 });
 
-export default defineTeam({ name: "shop", agents: [assistant] });
+export default defineTeam({
+  name: "shop",
+  model: process.env["CHAT_MODEL"] ?? simulatedModel,
+  agents: [defineAgent({ name: "assistant", instructions: "You help the customers of a shop.", tools: { chooseOrder, refund } })],
+});

@@ -2,6 +2,7 @@
  * A person approves a tool call with "yes", or with `{ arguments }` if the tool must get other arguments than the model chose. A person refuses it with "no",
  * or with `{ no: reason }` if the model must know why.
  */
+import { textOf } from "./effect-kinds.ts";
 import type { Json } from "./json.ts";
 
 function onlyField(answer: unknown, name: string): unknown {
@@ -18,4 +19,10 @@ export function changedArguments(answer: unknown): Json | undefined {
 export function refusalReason(answer: unknown): string | undefined {
   const reason = onlyField(answer, "no");
   return typeof reason === "string" ? reason : undefined;
+}
+
+/** Any answer of a person, for people. */
+export function answerWords(answer: Json): string {
+  const reason = refusalReason(answer);
+  return reason === undefined ? textOf(answer) : `no: ${reason}`;
 }

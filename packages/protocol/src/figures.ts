@@ -1,5 +1,5 @@
 /** Formats numbers for people, always with their unit. Used by the page and the terminal. */
-import type { Usage } from "./task.ts";
+import type { Usage } from "./api-types.ts";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

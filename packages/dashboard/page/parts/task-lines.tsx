@@ -2,11 +2,11 @@
 import {
   type AskedView,
   answererOf,
+  answerWords,
   END_STATUSES,
   questionWords,
   refusalWords,
   type TaskTimelineView,
-  textOf,
 } from "@triad/protocol/words";
 import { costWords, duration, plural, shortId, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
@@ -52,7 +52,7 @@ export function Asked({ conversation, task, asked }: { readonly conversation: st
         <span class="quiet">not answered</span>
       ) : (
         <>
-          <strong dir="auto">{answer === undefined ? "no answer in time" : textOf(answer)}</strong>{" "}
+          <strong dir="auto">{answer === undefined ? "no answer in time" : answerWords(answer)}</strong>{" "}
           <span class="quiet">
             {answer === undefined ? "" : `answered${by} `}
             <Ago at={endedAt} />
