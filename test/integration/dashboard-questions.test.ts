@@ -184,9 +184,8 @@ describe("an answer", () => {
     await yes.press("Enter");
     await questionOf(one.page, 1).getByRole("status").getByText("Answered: yes").waitFor();
     expect(await yes.evaluate((button) => button === document.activeElement)).toBe(true);
-    await one.page.keyboard.press("Tab");
-    await one.page.keyboard.press("Tab");
-    await one.page.keyboard.press("Tab");
+    // Past "no", the folded conversation and the next question's link.
+    for (let presses = 0; presses < 4; presses++) await one.page.keyboard.press("Tab");
     await one.page.keyboard.press("Enter");
     await questionOf(one.page, 2).getByText("Answered: yes").waitFor();
   });

@@ -7,7 +7,6 @@ import { dateTime } from "../format.ts";
 import { personName } from "../person.ts";
 import { questionEnd } from "../question-end.ts";
 import { useMay } from "../reader.ts";
-import { hrefs } from "../route.ts";
 import type { ShownStep } from "../step-times.ts";
 import { Ago, Due } from "./ago.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
@@ -27,7 +26,9 @@ export interface Asked {
   readonly task: string;
   readonly waiting: WaitingView;
   /** The task's input and address, where the view does not show the task itself. */
-  readonly about?: Pick<OpenQuestion, "conversation" | "askedAt"> & { readonly text: string; readonly user?: string | undefined };
+  readonly about?: { readonly text: string; readonly href: string } & Partial<Pick<OpenQuestion, "conversation" | "askedAt">> & {
+      readonly user?: string | undefined;
+    };
   /** If the task's own deadline counts too. */
   readonly dueAt?: string | undefined;
 }
@@ -97,7 +98,7 @@ export function Question(props: QuestionProps) {
       {about === undefined ? null : (
         <div id={`${label}-about`}>
           <p class="question-about" dir="auto">
-            <a href={hrefs.conversation(about.conversation, task)}>{about.text}</a>
+            <a href={about.href}>{about.text}</a>
           </p>
           <small class="quiet">
             Task <code>{task}</code>
@@ -107,7 +108,11 @@ export function Question(props: QuestionProps) {
                 for <bdi>{about.user}</bdi>
               </>
             )}
-            , asked <Ago at={about.askedAt} />
+            {about.askedAt === undefined ? null : (
+              <>
+                , asked <Ago at={about.askedAt} />
+              </>
+            )}
           </small>
         </div>
       )}

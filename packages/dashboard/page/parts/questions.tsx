@@ -34,7 +34,12 @@ export function Name() {
 }
 
 export function askedOf({ task, conversation, input, user, askedAt, dueAt, waiting }: OpenQuestion): Asked {
-  return { task, waiting, dueAt, about: { text: input || task, conversation, askedAt, user } };
+  return {
+    task,
+    waiting,
+    dueAt,
+    about: { text: input || task, href: hrefs.conversation(conversation, task), conversation, askedAt, user },
+  };
 }
 
 export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string =>
@@ -67,7 +72,7 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
         {[...kept.current].map(([name, asked]) => (
           <li key={name}>
             <Question {...asked} name={name} isListed={listed.has(name)}>
-              {asked.about && <FoldedContext conversation={asked.about.conversation} />}
+              {asked.about?.conversation === undefined ? null : <FoldedContext conversation={asked.about.conversation} />}
             </Question>
           </li>
         ))}

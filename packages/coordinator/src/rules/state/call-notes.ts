@@ -56,6 +56,7 @@ function lineOf(agent: string, effect: EffectRecord, lengthMax: number): string 
 
 function answerOf({ outcome }: EffectRecord): string {
   if (outcome?.kind !== "returned") return "There is no answer yet, so the tool was not called.";
+  if (outcome.value.startsWith('{"no":')) return `The answer was ${cut(outcome.value, INPUT_LENGTH_MAX)}.`;
   return outcome.value === '"no"' ? "The answer was no." : "The person allowed it, but the tool was not called yet.";
 }
 
