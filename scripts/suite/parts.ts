@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { bundle, bundlesOption } from "@triad/testkit";
+import { adk } from "./adk.ts";
 import { adoption } from "./adoption.ts";
 import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
@@ -140,6 +141,7 @@ export const PARTS: readonly Part[] = [
   frameworks,
   chatExample,
   openWebUi,
+  adk,
   mcpConformance,
   acceptance,
 ];

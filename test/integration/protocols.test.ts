@@ -1,6 +1,7 @@
 /** Other protocols, through their official clients. All use keys of a space. `scripts/test judges` tries more, with three coordinators. */
 import { describe } from "vitest";
 import { a2aSuite } from "./protocols/a2a.ts";
+import { a2aDetailsSuite, signInCardSuite } from "./protocols/a2a-details.ts";
 import { chatPageSuite, openAiSuite, partsSuite } from "./protocols/chats.ts";
 import { House } from "./protocols/house.ts";
 import { internalAgentSuite } from "./protocols/internal-agent.ts";
@@ -28,10 +29,12 @@ describe("an MCP request", () => requestSuite(house));
 describe("with other settings", () => {
   const other = new House({ mcpModelApproves: true, mcpStrict: true, team: "impatient.ts", signIn: provider() });
   describe("an MCP client whose model may approve", () => trustedModelSuite(other));
+  describe("the card", () => signInCardSuite(other));
   describe("the strict MCP server", () => strictSuite(other));
   describe("a closed connection", () => leavingSuite(other, true));
 });
 describe("an A2A client", () => a2aSuite(house));
+describe("A2A", () => a2aDetailsSuite(house));
 describe("an internal agent", () => internalAgentSuite(house));
 describe("a call of an agent elsewhere", () => remoteCallSuite(house));
 describe("a team with instructions", () => roundsSuite(new House({ team: "rounds.ts" })));

@@ -12,6 +12,7 @@ const REQUESTS: Readonly<Record<string, (text: string) => readonly [path: string
   "a whole response": (input) => ["/v1/responses", { model: "triad/sleeper", input }],
   "a page": (text) => ["/v1/chat", { id: text, model: "sleeper", messages: [{ id: "m", role: "user", parts: [{ type: "text", text }] }] }],
   MCP: (message) => ["/mcp", rpc("tools/call", { name: "ask", arguments: { message, agent: "sleeper" } })],
+  "a stream of A2A": (text) => ["/agents/sleeper/a2a", rpc("message/stream", { message: { messageId: text, parts: [{ text }] } })],
   A2A: (text) => ["/a2a?agent=sleeper", rpc("SendMessage", { message: { messageId: text, role: "ROLE_USER", parts: [{ text }] } })],
 };
 

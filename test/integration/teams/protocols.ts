@@ -59,6 +59,7 @@ export const protocols = {
       while (!existsSync(turn.input)) await pause(20, undefined, { signal: turn.signal });
       throw new Error("wavered");
     }),
+    agent("witness", (turn) => JSON.stringify([turn.user, turn.facts, turn.transcript])),
     agent("payer", (turn) => pay(turn).then(() => "Paid.")),
     agent("bungler", (turn) => pay(turn).then(() => Promise.reject(new Error("no receipt")))),
     // It ends once the file exists that the input names.

@@ -1,4 +1,5 @@
 /** What the protocol adapters use of their coordinator. */
+import type { Guard } from "../api/access/guard.ts";
 import type { SignInOptions } from "../api/access/sign-in.ts";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
@@ -10,6 +11,8 @@ export interface AdapterPorts extends PartPorts {
   readonly reads: Pick<Reads, "current" | "found">;
   readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;
   readonly sha256: Sha256;
+  /** For routes that need no key, but show more with one. */
+  readonly guard: Pick<Guard, "callerOf">;
   /** Whether every request must show the token or a key. */
   readonly needsKey: boolean;
   /** Whether the model of an MCP client may approve a tool. */

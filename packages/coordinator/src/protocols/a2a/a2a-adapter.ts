@@ -1,13 +1,14 @@
 /** The team as an agent of A2A, over JSON-RPC. The name of a method says whether the client speaks 1.0 or 0.3. */
 import { z } from "zod";
-import { type Caller, THE_OWNER } from "../../api/access/guard.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
+import { namesIn } from "../chats/chat-request.ts";
 import { noMethod, RpcError, readParams, readRpc, resultOf, rpcErrors } from "../session/json-rpc.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
-import { agentOf, cardOf } from "./card.ts";
-import { A2A, noPush, takeMessage } from "./messages.ts";
+import { agentOf, cardOf, sendCard } from "./card.ts";
+import { A2A, errorInfo, noPush } from "./errors.ts";
+import { type Sender, takeMessage } from "./messages.ts";
 import { ShownTask } from "./shown-task.ts";
 import { listTasks } from "./task-list.ts";
 
@@ -20,17 +21,13 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ["tasks/resubscribe", "SubscribeToTask"],
   ["agent/getAuthenticatedExtendedCard", "GetExtendedAgentCard"],
 ]);
-/** Everybody may read the card. Where keys are needed, only the extended card names the agents. */
-const STRANGER: Caller = { who: "", can: [], space: "" };
 
 const named = z.object({ id: z.string() });
 const versionOf = ({ request }: AdapterCall): string => String(request.headers["a2a-version"] || "0.3");
+const senderOf = (request: AdapterCall["request"]): Sender => ({ agent: agentOf(request), user: namesIn(request.headers).user });
 
 export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
-  const getAgentCard = async (call: AdapterCall): Promise<object> => {
-    void call.reply.header("cache-control", "no-store");
-    return cardOf(call.request, new Session(ports, ports.needsKey ? STRANGER : THE_OWNER), versionOf(call).startsWith("0."));
-  };
+  const getAgentCard = (call: AdapterCall): Promise<unknown> => sendCard(ports, call, versionOf(call).startsWith("0."));
   const callA2a = async (call: AdapterCall): Promise<unknown> => {
     const rpc = readRpc(call.request.body);
     if (!/^(?:1\.0|0\.3)(?:\.\d+)?$/.test(versionOf(call))) throw new RpcError(A2A.version, "This agent speaks the versions 1.0 and 0.3.");
@@ -41,7 +38,10 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
     };
     return sendEvents(call, lines());
   };
-  return { operations: { getAgentCard, callA2a }, sendError: rpcErrors({ codes: { TRIAD_TASK_NOT_FOUND: A2A.noTask } }) };
+  return {
+    operations: { getAgentCard, callA2a, getCardOfAgent: getAgentCard, callAgentByA2a: callA2a },
+    sendError: rpcErrors({ codes: { TRIAD_TASK_NOT_FOUND: A2A.noTask }, dataOf: errorInfo }),
+  };
 }
 
 async function serve(call: AdapterCall, session: Session, method: string, params: unknown): Promise<object | AsyncIterable<object>> {
@@ -51,18 +51,24 @@ async function serve(call: AdapterCall, session: Session, method: string, params
   const found = async (): Promise<string> => (await session.find(readParams(named, params).id)).id;
   switch (RENAMED.get(method) ?? method) {
     case "SendMessage": {
-      const { task, waits, complaint } = await takeMessage(session, params, agentOf(request));
+      const { task, waits, complaint } = await takeMessage(session, params, senderOf(request));
       if (waits) for await (const _part of session.follow(task, signal));
       if (waits) await session.cancelIfLeft(call, "a2a", task);
       return shown(task).event("task", shown(task).whole(await session.standing(task), complaint));
     }
     case "SendStreamingMessage": {
-      const { task, answered, complaint } = await takeMessage(session, params, agentOf(request));
-      return shown(task).events(signal, answered, complaint);
+      const { task, answered, complaint } = await takeMessage(session, params, senderOf(request));
+      return (async function* (): AsyncGenerator<object> {
+        try {
+          yield* shown(task).answer(signal, answered, complaint);
+        } finally {
+          await session.cancelIfLeft(call, "a2a", task);
+        }
+      })();
     }
     // A2A refuses this for a task that has ended. But a client that comes back can't know that, and wants the answer.
     case "SubscribeToTask":
-      return shown(await found()).events(signal);
+      return shown(await found()).subscription(signal);
     case "GetTask": {
       const task = await found();
       return shown(task).whole(await session.standing(task));

@@ -1,21 +1,19 @@
 /** Takes a message of either version of A2A. It opens a task, or answers the question of the task that it names. Its id makes a repetition harmless. */
+import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
+import { allows } from "../../api/access/guard.ts";
 import { idOf } from "../../api/http/access-check.ts";
 import { findsChatsByKey } from "../../rules/released/older-levels.ts";
+import type { Said } from "../chats/chat-request.ts";
+import { observed } from "../chats/history.ts";
 import { answersTo, openQuestions } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
+import { A2A, noPush } from "./errors.ts";
 
-export const A2A = {
-  noTask: -32_001,
-  hasEnded: -32_002,
-  noPush: -32_003,
-  unsupported: -32_004,
-  content: -32_005,
-  version: -32_009,
-} as const;
+const REFERENCES_MAX = 100;
 
-export const noPush = (): RpcError => new RpcError(A2A.noPush, "Push notifications are not supported. The cluster can send webhooks.");
+const metadata = z.record(z.string(), z.json()).nullish().catch(undefined);
 
 const sent = z.object({
   message: z.object({
@@ -23,7 +21,10 @@ const sent = z.object({
     taskId: z.string().nullish(),
     contextId: z.string().nullish(),
     parts: z.array(z.object({ text: z.string().optional(), data: z.unknown().optional() })).min(1),
+    referenceTaskIds: z.array(z.string()).max(REFERENCES_MAX).nullish(),
+    metadata,
   }),
+  metadata,
   configuration: z
     .object({
       ...{ returnImmediately: z.boolean().nullish(), taskPushNotificationConfig: z.unknown().optional() },
@@ -33,6 +34,12 @@ const sent = z.object({
 });
 type Message = z.output<typeof sent>["message"];
 
+/** What the request says beside its body. */
+export interface Sender {
+  readonly agent: string | undefined;
+  readonly user: string | undefined;
+}
+
 export interface Taken {
   readonly task: string;
   /** Whether the client waits until the task ends or asks. */
@@ -41,22 +48,55 @@ export interface Taken {
   readonly complaint?: string | undefined;
 }
 
-export async function takeMessage(session: Session, params: unknown, agent: string | undefined): Promise<Taken> {
-  const { message, configuration: how } = readParams(sent, params);
+export async function takeMessage(session: Session, params: unknown, { agent, user: inHeader }: Sender): Promise<Taken> {
+  const { message, configuration: how, metadata: ofRequest } = readParams(sent, params);
   if (how?.taskPushNotificationConfig || how?.pushNotificationConfig) throw noPush();
   const waits = how?.returnImmediately !== true && how?.blocking !== false;
   const { messageId, taskId, contextId } = message;
   const key = session.digest("a2a", messageId);
-  if (taskId) return { ...(await answer(session, taskId, message, key)), waits };
+  const given = { ...ofRequest, ...message.metadata };
+  const user = inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
+  if (taskId) return { ...(await answer(session, taskId, message, key, user)), waits };
   const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
   const order = { input: textOf(message), ...where };
-  // Two clients may both count their messages from 1. So without a context, only the same key can repeat a message.
-  const digest = session.sharedDigest("a2a", messageId, order);
-  const sender = contextId ? { digest, chat: digest, repeats: true as const } : undefined;
-  return { task: await session.open({ ...order, idempotencyKey: key }, sender), waits };
+  // Two clients may both count their messages from 1. So without a context, only the same key can repeat a message. Its metadata may differ then.
+  const digest = contextId ? session.sharedDigest("a2a", messageId, order) : session.digest("a2a", messageId, order);
+  await session.ports.reads.current();
+  const facts = Object.keys(given).length === 0 ? {} : { metadata: given };
+  const observations = observed(referenced(session, message), utf8Length(order.input) + utf8Length(JSON.stringify(facts)));
+  // Only a message without anything else answers a question with `inChat`.
+  const more =
+    contextId && isId(contextId) && agent === undefined && asksInChat(session, contextId)
+      ? {}
+      : {
+          ...(Object.keys(facts).length === 0 ? {} : { facts }),
+          ...(observations.length === 0 ? {} : { observations }),
+        };
+  const whole = { ...order, ...more, ...(user === undefined ? {} : { user }), idempotencyKey: key };
+  return { task: await session.open(whole, { digest, chat: digest, repeats: true }), waits };
 }
 
-async function answer(session: Session, name: string, message: Message, key: string): Promise<Omit<Taken, "waits">> {
+function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
+  const tasks = state.conversationTasks(idOf(caller, context)).flatMap(({ task }) => state.task(task) ?? []);
+  const open = tasks.flatMap((task) => openQuestions(state, task));
+  return open.some(({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true);
+}
+
+/** What the agent is told of the tasks that the message refers to. It knows those of its own conversation. */
+function referenced({ ports: { state }, caller }: Session, { referenceTaskIds, contextId }: Message): readonly Said[] {
+  return (referenceTaskIds ?? []).flatMap((name) => {
+    const task = isId(name) && allows(caller, "read") ? state.task(idOf(caller, name)) : undefined;
+    if (task === undefined) return [{ by: "reference", text: "The message refers to a task that is not known here." }];
+    if (contextId && task.conversation === idOf(caller, contextId)) return [];
+    const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
+    const input = task.refusal === "input" ? "" : (state.input(task.id)?.input ?? "");
+    return [
+      { by: "reference", text: `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}` },
+    ];
+  });
+}
+
+async function answer(session: Session, name: string, message: Message, key: string, user?: string): Promise<Omit<Taken, "waits">> {
   const { state } = session.ports;
   const task = await session.find(name);
   if (message.contextId && idOf(session.caller, message.contextId) !== task.conversation)
@@ -69,7 +109,7 @@ async function answer(session: Session, name: string, message: Message, key: str
   return {
     task: task.id,
     answered: question.id,
-    complaint: await session.answer(question, textOf(message), findsChatsByKey(session.ports.level()) ? key : shared),
+    complaint: await session.answer(question, textOf(message), findsChatsByKey(session.ports.level()) ? key : shared, user),
   };
 }
 

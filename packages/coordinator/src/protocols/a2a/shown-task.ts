@@ -6,7 +6,10 @@
  */
 import { nameIn, type Part, type TaskStatus } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
 import { questionText } from "../parts/questions.ts";
+import { partsOf } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";
 
 /** A task that waits without a question sleeps. */
@@ -18,12 +21,18 @@ export const stateOf = ({ task, question }: Standing): string =>
   question !== undefined ? "input-required" : task.refusal === undefined ? STATES[task.status] : "rejected";
 export const stateName = (state: string): string => `TASK_STATE_${state.toUpperCase().replace("-", "_")}`;
 
+/** When its status last changed. */
+export const updatedAt = (state: StateReader, { id, events, openedAt, endedAt }: TaskRecord): number =>
+  endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
+
 const KINDS = { task: "task", statusUpdate: "status-update", artifactUpdate: "artifact-update" } as const;
 
 export class ShownTask {
   private readonly session: Session;
   private readonly isOlder: boolean;
   private readonly ids: { readonly taskId: string; readonly contextId: string };
+  /** Whether the stream's artifact has text of the current step. */
+  private hasText = false;
 
   constructor(session: Session, isOlder: boolean, taskId: string) {
     const { conversation } = session.ports.reads.found(taskId);
@@ -43,25 +52,49 @@ export class ShownTask {
     return this.isOlder ? { kind: KINDS[kind], ...fields } : { [kind]: fields };
   }
 
-  /** @param answered the question that the request has answered. The client knows the tool calls before it */
-  async *events(signal: AbortSignal, answered?: string, complaint?: string): AsyncGenerator<object, void> {
+  /** The answer to a message. @param answered the question that the message has answered. The client knows the tool calls before it */
+  async *answer(signal: AbortSignal, answered?: string, complaint?: string): AsyncGenerator<object, void> {
     yield this.event("task", this.task(this.status("working"), []));
-    let shown = "";
     let isNew = answered === undefined;
     for await (const part of this.session.follow(this.ids.taskId, signal)) {
-      if (part.type === "text") {
-        yield this.text(part.text, shown !== "");
-        shown += part.text;
-      } else if (part.type === "void") {
-        shown = part.kept;
-        yield this.text(shown, false);
-      } else if (part.type === "step") shown = "";
-      else if (part.type === "answer") isNew ||= part.id === answered;
-      else if (isNew) yield* this.tool(part);
+      isNew ||= part.type === "answer" && part.id === answered;
+      yield* this.texts(part);
+      if (isNew) yield* this.tool(part);
     }
+    yield* this.end(complaint);
+  }
+
+  /** Begins with the current state. In 1.0, it goes on while the task waits for a person. A state that is over is never told, so that no question comes twice. */
+  async *subscription(signal: AbortSignal): AsyncGenerator<object, void> {
+    const { taskId } = this.ids;
+    const begun = await this.session.standing(taskId);
+    yield this.event("task", this.whole(begun));
+    let asked = begun.question?.id;
+    for await (const part of partsOf(taskId, this.session.ports, signal)) {
+      if (part.type === "end" || (part.type === "waits" && this.isOlder)) break;
+      yield* this.texts(part);
+      if (begun.task.phase === "ended") continue;
+      if (asked === undefined) yield* this.tool(part);
+      if (part.type !== "waits" && (part.type !== "answer" || part.id !== asked)) continue;
+      const standing = await this.session.standing(taskId);
+      const question = part.type === "waits" ? standing.question?.id : undefined;
+      if (question !== asked) yield this.update(question === undefined ? this.status("working") : this.statusOf(standing), false);
+      asked = question;
+    }
+    yield* this.end();
+  }
+
+  private *texts(part: Part): Generator<object> {
+    if (part.type === "text") yield this.text(part.text, this.hasText);
+    if (part.type === "void") yield this.text(part.kept, false);
+    if (part.type === "text" || part.type === "void" || part.type === "step")
+      this.hasText = part.type === "text" || (part.type === "void" && part.kept !== "");
+  }
+
+  /** The last chunk has the whole output, because some clients keep only that one. */
+  private async *end(complaint?: string): AsyncGenerator<object, void> {
     const standing = await this.session.standing(this.ids.taskId);
-    const { output } = standing;
-    if (output !== undefined) yield output === shown && shown !== "" ? this.text("", true, true) : this.text(output, false, true);
+    if (standing.output !== undefined) yield this.text(standing.output, false, true);
     yield this.update(this.statusOf(standing, complaint), true);
   }
 
@@ -74,18 +107,19 @@ export class ShownTask {
     return { ...(this.isOlder ? { kind: "task" } : {}), id: this.ids.taskId, contextId: this.ids.contextId, status, artifacts };
   }
 
-  private statusOf(standing: Standing, complaint: string | undefined): object {
-    const { id, error, endedAt, refusal } = standing.task;
+  private statusOf(standing: Standing, complaint?: string): object {
+    const { id, error, refusal } = standing.task;
+    const timestamp = iso(updatedAt(this.session.ports.state, standing.task));
     const { question } = standing;
     if (question !== undefined) {
       const { choices, schema } = question;
       const rules = (choices ?? schema) === undefined ? [] : [this.part("data", { choices, schema })];
       const messageId = complaint === undefined ? question.id : crypto.randomUUID();
-      return this.status(stateOf(standing), messageId, [this.part("text", questionText(question, complaint)), ...rules]);
+      return { ...this.status(stateOf(standing), messageId, [this.part("text", questionText(question, complaint)), ...rules]), timestamp };
     }
     const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;
     const reason = why === undefined ? [] : [this.part("text", why)];
-    return { ...this.status(stateOf(standing), `${id}-end`, reason), ...(endedAt === null ? {} : { timestamp: iso(endedAt) }) };
+    return { ...this.status(stateOf(standing), `${id}-end`, reason), timestamp };
   }
 
   private status(state: string, messageId?: string, parts: readonly object[] = []): object {

@@ -1,39 +1,94 @@
-/** `ListTasks` of A2A 1.0, from the cluster's own list. */
+/**
+ * `ListTasks` of A2A 1.0, from the cluster's own list.
+ *
+ * A2A wants the tasks in the order of their last change, and their number. Both need all tasks, so they are read in parts of a limited size, and sorted within a
+ * part. A page's token names its part, and the last task that was sent.
+ */
+import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
 import { idOf } from "../../api/http/access-check.ts";
 import { taskFilter } from "../../api/http/shapes/task-filter.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
 import { openQuestions } from "../parts/questions.ts";
 import { readParams } from "../session/json-rpc.ts";
-import type { Session, Standing } from "../session/session.ts";
-import { ShownTask, stateName, stateOf } from "./shown-task.ts";
+import type { Session } from "../session/session.ts";
+import { ShownTask, stateName, stateOf, updatedAt } from "./shown-task.ts";
+
+/** A part has this many pages of the cluster's list. */
+const PAGES_READ = 10;
+const ROWS_READ = 200;
+/** A page ends after this much text of artifacts, in UTF-16 units. */
+const ARTIFACTS_LENGTH_MAX = 4_000_000;
 
 const ANY_STATE = "TASK_STATE_UNSPECIFIED";
+const OPEN = ["queued", "running", "waiting"] as const;
+/** The statuses that a task in each state may have. */
+const STATUSES: Readonly<Record<string, readonly TaskStatus[]>> = {
+  ...{
+    [ANY_STATE]: [],
+    TASK_STATE_SUBMITTED: OPEN,
+    TASK_STATE_WORKING: OPEN,
+    TASK_STATE_INPUT_REQUIRED: OPEN,
+    TASK_STATE_AUTH_REQUIRED: OPEN,
+  },
+  ...{ TASK_STATE_COMPLETED: ["completed"], TASK_STATE_REJECTED: ["completed"] },
+  ...{ TASK_STATE_FAILED: ["failed", "expired"], TASK_STATE_CANCELED: ["cancelled"] },
+};
+
+/** How many tasks the parts before have, the last task that was sent, and where the part begins. A token of feature level 2 has only the last of these. */
+const TOKEN = /^(\d{1,15}) (\d{1,16}) (\S*) (.*)$/;
 
 const query = z.object({
   contextId: z.string().default(""),
-  status: z.string().default(ANY_STATE),
+  status: z.enum(Object.keys(STATUSES)).default(ANY_STATE),
   statusTimestampAfter: z.iso.datetime({ offset: true }).optional(),
   pageSize: z.int().min(1).max(100).default(50),
   pageToken: z.string().default(""),
-  includeArtifacts: z.literal(false, "a list has no artifacts; use GetTask").optional(),
+  includeArtifacts: z.boolean().default(false),
 });
 
-/** A page may be short although others follow. Counting all tasks would read them all, so `totalSize` counts the page. */
 export async function listTasks(session: Session, params: unknown): Promise<object> {
-  const { contextId, status, statusTimestampAfter: since, pageSize, pageToken } = readParams(query, params);
-  const { caller, ports } = session;
+  const { contextId, status, statusTimestampAfter: since, pageSize, pageToken, includeArtifacts } = readParams(query, params);
+  const { state } = session.ports;
   session.needs("read", "Listing tasks");
-  const given = Object.entries({ q: contextId, space: caller.space, after: pageToken, limit: String(pageSize) });
-  const filter = readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== "")));
-  const page = await (await ports.reads.current()).tasks(filter);
-  const fits = (standing: Standing): boolean =>
-    (contextId === "" || standing.task.conversation === idOf(caller, contextId)) &&
-    (status === ANY_STATE || status === stateName(stateOf(standing))) &&
-    (since === undefined || standing.task.endedAt === null || standing.task.endedAt >= Date.parse(since));
-  const tasks = page.tasks
-    .flatMap(({ task }) => ports.state.task(task) ?? [])
-    .map((task) => ({ task, question: openQuestions(ports.state, task)[0], output: undefined }))
-    .filter(fits)
-    .map((standing) => new ShownTask(session, false, standing.task.id).whole(standing));
-  return { tasks, nextPageToken: page.next ?? "", pageSize, totalSize: tasks.length };
+  const [, before = "0", lastAt = "0", lastId = "", part = pageToken] = TOKEN.exec(pageToken) ?? [];
+  const { found, next } = await partOf(session, contextId, status, part);
+  const all = found
+    .map((task) => ({ task, question: openQuestions(state, task)[0], output: undefined, at: updatedAt(state, task) }))
+    .filter((one) => (status === ANY_STATE || status === stateName(stateOf(one))) && (since === undefined || one.at >= Date.parse(since)))
+    .sort((a, b) => b.at - a.at || (a.task.id < b.task.id ? 1 : -1));
+  const left = all.filter(({ at, task }) => lastId === "" || at < Number(lastAt) || (at === Number(lastAt) && task.id < lastId));
+  const tasks: object[] = [];
+  let length = 0;
+  for (const one of left.slice(0, pageSize)) {
+    const standing = includeArtifacts ? await session.standing(one.task.id) : one;
+    tasks.push({ ...new ShownTask(session, false, one.task.id).whole(standing), ...(includeArtifacts ? {} : { artifacts: undefined }) });
+    length += standing.output?.length ?? 0;
+    if (length > ARTIFACTS_LENGTH_MAX) break;
+  }
+  const totalSize = Number(before) + all.length;
+  const last = tasks.length < left.length ? left[tasks.length - 1] : undefined;
+  const nextPart = next === undefined ? "" : `${totalSize} 0  ${next}`;
+  return { tasks, nextPageToken: last === undefined ? nextPart : `${before} ${last.at} ${last.task.id} ${part}`, pageSize, totalSize };
+}
+
+async function partOf(
+  { caller, ports }: Session,
+  context: string,
+  status: string,
+  after: string,
+): Promise<{ readonly found: readonly TaskRecord[]; readonly next?: string | undefined }> {
+  const reads = await ports.reads.current();
+  const recordsOf = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
+    rows.flatMap(({ task }) => ports.state.task(task) ?? []);
+  if (context !== "") return { found: isId(context) ? recordsOf(ports.state.conversationTasks(idOf(caller, context))) : [] };
+  const found = new Map<string, TaskRecord>();
+  let next: string | undefined = after;
+  for (let pages = 0; pages < PAGES_READ && next !== undefined; pages++) {
+    const given = Object.entries({ status: STATUSES[status]?.join(), space: caller.space, after: next, limit: String(ROWS_READ) });
+    const page = await reads.tasks(readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== ""))));
+    for (const task of recordsOf(page.tasks)) found.set(task.id, task);
+    next = page.next;
+  }
+  return { found: [...found.values()], next };
 }

@@ -58,14 +58,16 @@ const WRONG_PARAMS: ReadonlySet<number> = new Set([400, 404, 409, 422]);
 interface OwnErrors {
   /** The protocol's numbers for Triad's codes. */
   readonly codes?: Readonly<Partial<Record<ErrorCode, number>>>;
+  /** The `data` of an error with this number. */
+  readonly dataOf?: (code: number) => unknown;
   /** The header WWW-Authenticate. */
   readonly challenge?: (request: FastifyRequest) => string;
 }
 
 /** Errors about keys, limits and the cluster keep their HTTP status. */
-export function rpcErrors({ codes: own = {}, challenge }: OwnErrors): ProtocolAdapter["sendError"] {
+export function rpcErrors({ codes: own = {}, dataOf, challenge }: OwnErrors): ProtocolAdapter["sendError"] {
   return (error, request, reply) => {
-    const send = ({ status, code, message, data }: RpcError): void => {
+    const send = ({ status, code, message, data = dataOf?.(code) }: RpcError): void => {
       const body = { jsonrpc: "2.0", id: withId.safeParse(request.body).data?.id ?? null, error: { code, message, data } };
       void reply.code(status).type("application/json").send(JSON.stringify(body));
     };

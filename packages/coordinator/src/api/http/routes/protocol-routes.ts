@@ -84,6 +84,14 @@ const ROUTES: readonly AdapterRoute[] = [
     summary: "A2A 1.0 and 0.3 over JSON-RPC.",
   },
   {
+    ...{ adapter: "a2a", method: "GET", url: "/agents/:agent/.well-known/agent-card.json", operationId: "getCardOfAgent" },
+    summary: "The card of one agent.",
+  },
+  {
+    ...{ adapter: "a2a", method: "POST", url: "/agents/:agent/a2a", operationId: "callAgentByA2a", right: "submit" },
+    summary: "A2A with one agent.",
+  },
+  {
     ...{ adapter: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
     summary: "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers.",
   },
