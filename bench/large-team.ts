@@ -128,7 +128,7 @@ async function measure(agents: number): Promise<Record<string, string>> {
     return ((used() - started) / (UNDER_WAY - WARM)).toFixed(3);
   };
   const finish = (n: number, next: StepFinished["next"]): Command => {
-    const member = index.openTasks().get(`t_${n}`)!.step!.members[0]!;
+    const member = index.workingTasks().get(`t_${n}`)!.step!.members[0]!;
     return {
       type: "StepFinished",
       ...{ task: `t_${n}`, step: 1, member: 0, fence: member.fence, output: "", facts: {} },

@@ -31,6 +31,11 @@ export function peakRssMib(pid: number): number {
   return statusMib(pid, "VmHWM");
 }
 
+/** The resident memory in MiB without the pages of files, which the kernel can reclaim. */
+export function ownRssMib(pid: number): number {
+  return statusMib(pid, "RssAnon");
+}
+
 function statusMib(pid: number, field: string): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(readProc(pid, "status"))?.[1] ?? Number.NaN) / 1024;
 }

@@ -2,7 +2,7 @@
 import type { Json } from "@triad/protocol";
 import type { FlexibleSchema } from "ai";
 import type { Situation } from "./instructed-agent.ts";
-import type { AnyTool, Tool, ToolCallOptions, Turn } from "./turn.ts";
+import type { AnyTool, CallLimits, Tool, ToolCallOptions, Turn } from "./turn.ts";
 
 /** What every tool gets beside its input. */
 export interface ToolContext extends ToolCallOptions {
@@ -14,19 +14,20 @@ export interface ToolContext extends ToolCallOptions {
 }
 
 export interface ToolConfig<T, R = unknown>
-  extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo"> {
+  extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"> {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: FlexibleSchema<T>;
   readonly needsApproval?: boolean | ((input: T, call: Situation) => boolean | Promise<boolean>);
   readonly id?: string | ((input: T) => string);
+  readonly limits?: CallLimits<string | ((input: T, call: Situation) => string)>;
   /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
   execute(input: T, call: ToolContext): R;
   /** See {@link Tool.undo}. */
   readonly undo?: (result: Awaited<R>, key: string) => unknown;
 }
 
-/** Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call, `onDoubt`, `onError`, `undo`. For `turn.generate` and `turn.tools`. */
+/** Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call, `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`. */
 export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool {
   return config as unknown as AnyTool;
 }

@@ -4,16 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
-import {
-  errorFromBody,
-  limits,
-  type ModelLimits,
-  mintId,
-  type StoredBody,
-  type TeamManifest,
-  TriadError,
-  withUniqueKeys,
-} from "@triad/protocol";
+import { errorFromBody, limits, mintId, type StoredBody, type TeamManifest, TriadError, withUniqueKeys } from "@triad/protocol";
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
@@ -202,9 +193,9 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
     this.line = line;
   }
 
-  enter(model: string, modelLimits: ModelLimits): ReturnType<ModelTurns["enter"]> {
+  enter(...call: Parameters<ModelTurns["enter"]>): ReturnType<ModelTurns["enter"]> {
     if (this.line === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
-    return this.line.enter(model, modelLimits);
+    return this.line.enter(...call);
   }
 
   leave(model: string, call: number, end: CallEnd): void {

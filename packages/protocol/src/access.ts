@@ -8,7 +8,12 @@ import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "./limits.ts";
 import { id, list, optional, type Shape, text, token, whole } from "./schema-parts.ts";
 
 export const spaceLimitsSchema = z.strictObject({
-  tasks: optional(z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time.")),
+  tasks: optional(
+    z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time, without those that wait for a person."),
+  ),
+  steps: optional(
+    z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Steps that run at a time, also those of called tasks. Further steps wait."),
+  ),
   tasksPerMinute: optional(z.number().int().min(0).max(1e6).describe("New tasks a minute.")),
   usdPerMonth: optional(
     z
@@ -16,7 +21,7 @@ export const spaceLimitsSchema = z.strictObject({
       .min(0)
       .max(BUDGET_USD_MAX)
       .describe(
-        "Cost of its tasks in a calendar month (UTC), in US dollars by the prices that agents declare. A task counts when it ends.",
+        "Cost of its calls of models in a calendar month (UTC), in US dollars by the prices that agents declare. Once it is reached, no step begins.",
       ),
   ),
 });

@@ -28,6 +28,9 @@ export const gateRequestSchema = z.object({
   calls,
   /** Calls that wait, in order. */
   waiting: calls,
+  /** A number for the space of each call that waits, and one for its user, so that they can take turns. Absent: 0. */
+  spaces: optional(calls),
+  users: optional(calls),
   /** Tokens of the calls that have ended since the last answered request. */
   tokens: whole,
   /** What this worker used in the last minute. A new leader needs it. */

@@ -21,7 +21,7 @@ export async function replayed(cluster: MemoryCluster, dispatch: Dispatch): Prom
   const problem = Promise.withResolvers<string>();
   const closed: EffectRecorder = {
     async record(command): Promise<CommandResult> {
-      if (command.type === "EffectDone") return { outcome: "ok" };
+      if (command.type !== "EffectIntended") return { outcome: "ok" };
       // Calls without an outcome stay open. If a race left them behind, the step ends without them.
       if (openEffects.some(({ n }) => n === command.n)) await new Promise((resolve) => setTimeout(resolve, LEFT_BEHIND_MS));
       else {

@@ -18,7 +18,7 @@ export class MemoryJournal implements EffectRecorder {
     const answer = await this.answer(command);
     if (answer !== undefined) return answer;
     if (command.type === "EffectIntended") this.intents.set(command.n, command);
-    else {
+    else if (command.type === "EffectDone") {
       const { name = "", inputDigest = "" } = this.intents.get(command.n) ?? {};
       this.entries.set(command.n, { n: command.n, name, inputDigest, attempt: this.attempt, outcome: command.outcome });
     }
@@ -26,6 +26,7 @@ export class MemoryJournal implements EffectRecorder {
   }
 
   get said(): readonly string[] {
-    return this.commands.map((command) => `${command.type === "EffectIntended" ? "intend" : command.outcome.kind} ${command.n}`);
+    const words = { EffectIntended: "intend", CallPaid: "paid" };
+    return this.commands.map((command) => `${command.type === "EffectDone" ? command.outcome.kind : words[command.type]} ${command.n}`);
   }
 }

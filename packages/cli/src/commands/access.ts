@@ -1,6 +1,6 @@
 /** `triad keys`, `triad spaces` and `triad audit`. */
 import type { DeedView, SpaceView } from "@triad/client";
-import { RIGHTS, type Right, TriadError, usd } from "@triad/protocol/words";
+import { duration, RIGHTS, type Right, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note, table } from "../output.ts";
@@ -75,14 +75,18 @@ export async function runKeysRevoke(names: readonly string[], flags: Flags): Pro
 const limitOf = (limit: number | undefined, shown: (value: number) => string = String): string =>
   limit === undefined ? "" : ` of ${shown(limit)}`;
 
-const cellsOf = ({ space, tasks, usdThisMonth, limits }: SpaceView): readonly string[] => [
+const cellsOf = ({ space, tasks, usdThisMonth, limits, waiting = 0, steps = 0, queued = 0, queuedSince }: SpaceView): readonly string[] => [
   space,
-  `${tasks}${limitOf(limits.tasks)}`,
+  `${tasks - waiting}${limitOf(limits.tasks)}`,
   limits.tasksPerMinute === undefined ? "" : `${limits.tasksPerMinute}`,
   `${usd(usdThisMonth)}${limitOf(limits.usdPerMonth, usd)}`,
+  `${waiting}`,
+  `${steps}${limitOf(limits.steps)}`,
+  `${queued}`,
+  queuedSince === undefined ? "" : duration(Math.max(0, Date.now() - Date.parse(queuedSince))),
 ];
 
-const SPACE_COLUMNS = ["SPACE", "TASKS", "NEW A MINUTE", "THIS MONTH"];
+const SPACE_COLUMNS = ["SPACE", "TASKS", "NEW A MINUTE", "THIS MONTH", "FOR PEOPLE", "STEPS", "QUEUED", "OLDEST WAIT"];
 
 export async function runSpacesList(flags: Flags): Promise<number> {
   const spaces = await (await connectCluster(flags)).spaces();
@@ -94,17 +98,19 @@ export async function runSpacesList(flags: Flags): Promise<number> {
 
 interface LimitFlags extends Flags {
   readonly tasks?: string;
+  readonly steps?: string;
   readonly tasksPerMinute?: string;
   readonly usdPerMonth?: string;
 }
 
 export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<number> {
-  const { tasks, tasksPerMinute, usdPerMonth } = flags;
+  const { tasks, steps, tasksPerMinute, usdPerMonth } = flags;
   const dollars = Number(usdPerMonth);
   if (usdPerMonth !== undefined && !(usdPerMonth.trim() !== "" && dollars >= 0))
     throw new TriadError("TRIAD_USAGE", `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`);
   const limits = {
     ...(tasks === undefined ? {} : { tasks: taken("--tasks", parseWhole(tasks, 0, 65_536)) }),
+    ...(steps === undefined ? {} : { steps: taken("--steps", parseWhole(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined ? {} : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
   };

@@ -1,5 +1,5 @@
 /**
- * Decides when workers may call a model whose endpoint has limits. Only the leader does this, from memory. A new leader knows everything again once
+ * Decides when workers may call a model whose endpoint has limits, or anything else that has limits by a key. Only the leader does this, from memory. A new leader knows everything again once
  * every worker has reported.
  *
  * A reply is held back until one of the worker's calls may begin, at most HOLD_MS, so that free capacity is used at once.
@@ -28,6 +28,7 @@ export class ModelGate {
   private readonly gates = new Map<string, Gate>();
   /** The term in which this coordinator was last asked. */
   private term = 0;
+  private sweptAtMs = 0;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -48,7 +49,7 @@ export class ModelGate {
     this.term = term;
     const { worker, model, waiting } = request;
     const nowMs = this.clock.monotonicMs();
-    for (const [name, { places }] of this.gates) if (places.isForgotten(nowMs)) this.gates.delete(name);
+    this.sweep(nowMs);
     const gate = this.gates.get(model) ?? { places: new ModelPlaces(nowMs), held: new Map(), wake: undefined };
     this.gates.set(model, gate);
     gate.places.hear(request, nowMs);
@@ -63,6 +64,13 @@ export class ModelGate {
       if (waiting.length === 0) this.answer(gate, worker);
       this.look(gate);
     });
+  }
+
+  /** Not at each request, because there may be a key for each user. */
+  private sweep(nowMs: number): void {
+    if (nowMs - this.sweptAtMs < HOLD_MS) return;
+    this.sweptAtMs = nowMs;
+    for (const [name, { places }] of this.gates) if (places.isForgotten(nowMs)) this.gates.delete(name);
   }
 
   private close(): void {

@@ -4,6 +4,8 @@
  * A binary heap. A due timer is checked against the state, so a timer need not be removed when its task changes.
  */
 
+import { spaceOf } from "@triad/protocol";
+
 export interface Timer {
   readonly at: number;
   readonly task: string;
@@ -33,10 +35,10 @@ export class TimerQueue {
     heap[child] = item;
   }
 
-  /** Removes and returns all timers that are due, earliest first. */
-  takeDue(nowMs: number): readonly Timer[] {
+  /** Removes and returns the timers that are due, earliest first. */
+  takeDue(nowMs: number, most: number = Number.POSITIVE_INFINITY): readonly Timer[] {
     const due: Timer[] = [];
-    for (let first = this.heap[0]; first !== undefined && first.at <= nowMs; first = this.heap[0]) {
+    for (let first = this.heap[0]; first !== undefined && first.at <= nowMs && due.length < most; first = this.heap[0]) {
       due.push(first);
       this.removeFirst();
     }
@@ -60,5 +62,32 @@ export class TimerQueue {
       parent = child;
     }
     heap[parent] = last;
+  }
+}
+
+/** Per space and pass. A million reminders may be due at nine o'clock, and the leader can't propose so many commands at once. */
+const DUE_MAX = 256;
+
+/** Timers by space, so that those of one space don't make those of another late. */
+export class SpaceTimers {
+  private readonly spaces = new Map<string, TimerQueue>();
+
+  clear(): void {
+    this.spaces.clear();
+  }
+
+  add(item: Timer): void {
+    const own = this.spaces.get(spaceOf(item.task)) ?? new TimerQueue();
+    this.spaces.set(spaceOf(item.task), own);
+    own.add(item);
+  }
+
+  takeDue(nowMs: number): readonly Timer[] {
+    const due: Timer[] = [];
+    for (const [space, timers] of this.spaces) {
+      due.push(...timers.takeDue(nowMs, DUE_MAX));
+      if (timers.nextAt === undefined) this.spaces.delete(space);
+    }
+    return due;
   }
 }

@@ -9,6 +9,7 @@ import { Guard } from "../../src/api/access/guard.ts";
 import { createHttpServer, type HttpServerOptions, listen } from "../../src/api/http/server.ts";
 import { createMetrics, type Metrics } from "../../src/api/metrics/metrics.ts";
 import type { Commands } from "../../src/api/requests/commands.ts";
+import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { ObservedState } from "../observer/observed-state.ts";
 import { FakeCoordinator } from "./fake-coordinator.ts";
 import { FakeObserver } from "./fake-observer.ts";
@@ -46,7 +47,7 @@ function accessInMemory(token: string | undefined): Pick<HttpServerOptions, "acc
   const reads = { current: async () => undefined };
   return {
     access: new AccessApi({
-      replica: { level: FEATURE_LEVEL },
+      replica: { level: FEATURE_LEVEL, index: new LiveIndex() },
       state,
       clock,
       randomBytes,

@@ -2,6 +2,7 @@
 import type { GateRequest, ModelLimits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ModelGate } from "../../src/leader/model-gate.ts";
+import { ModelPlaces } from "../../src/leader/model-places.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 
 const MINUTE_MS = 60_000;
@@ -150,4 +151,17 @@ describe("an endpoint that refuses calls", () => {
     await Promise.all([refused, ended]);
     expect(one.calls.size).toBe(5);
   });
+});
+
+it("spaces take turns at a model, and so do the users of a space", () => {
+  const places = new ModelPlaces(0);
+  const request = { kind: "gate", model: "m", calls: [], tokens: 0, lately: { calls: 0, tokens: 0 }, pauseMs: 0 } as const;
+  const batch = Array.from({ length: 100 }, (_, i) => i + 1);
+  const limits = { concurrency: 5 };
+  places.hear({ ...request, limits, worker: "w1", waiting: [...batch, 101], users: [...batch.map(() => 0), 7] }, 0);
+  places.hear({ ...request, limits, worker: "w2", waiting: [1, 2, 3], spaces: [9, 9, 9] }, 0);
+  expect([places.begin("w1", 0), places.begin("w2", 0)]).toEqual([
+    [1, 101, 2],
+    [1, 2],
+  ]);
 });

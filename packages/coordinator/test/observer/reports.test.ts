@@ -48,7 +48,11 @@ describe("the inbox", () => {
     const twice = team.open("soon", "bob", { deadlineAt: 9_000 });
     team.do({ ...ask, ...twice, more: true });
     team.do({ ...ask, ...twice, n: 2, asks: [1, 2] });
-    const inbox = new Inbox(team, { openTasks: () => LiveIndex.of(team).openTasks() });
+    const inbox = new Inbox(team, {
+      get open() {
+        return LiveIndex.of(team).open;
+      },
+    });
     const tasksOf = async (filter: object): Promise<string[]> =>
       (await inbox.page({ limit: 9, ...filter })).questions.map(({ task }) => task);
     expect(await tasksOf({})).toEqual(["soon", "soon", "late", "old", "new@acme"]);

@@ -113,7 +113,7 @@ describe("the task list", () => {
     const first = await list.page({ limit: 5, q: "nothing says this" });
     expect(first.tasks).toEqual([]);
     expect(first.next).toBeDefined();
-    expect(state.gets).toBeLessThanOrEqual(8 * 2);
+    expect(state.gets).toBeLessThanOrEqual(8 * 2 + 1);
     const oldest = await everyPage(list, { limit: 5, q: "number 0" });
     expect(oldest).toEqual(["t-0"]);
   });
@@ -126,17 +126,17 @@ describe("the task list", () => {
     const one = state.tx.task("t-0");
     if (one === undefined) throw new Error("no task");
     const tasks = new Map(Array.from({ length: 20_000 }, (_, i) => [`t-${i}`, { ...one, id: `t-${i}`, openedAt: (i * 7_919) % 20_011 }]));
-    const index = { openTasks: () => tasks } as unknown as LiveIndex;
+    for (const [id, task] of tasks) {
+      state.records.set(keys.task(id), task);
+      state.records.set(keys.open(id), { openedAt: task.openedAt });
+    }
+    const index = LiveIndex.of(state);
     return { state, tasks, index };
   }
 
   it("returns no task twice if the index is reloaded meanwhile", async () => {
-    const { state, tasks, index } = manyOpen();
-    setImmediate(() => {
-      const all = [...tasks];
-      tasks.clear();
-      for (const [id, task] of all) tasks.set(id, task);
-    });
+    const { state, index } = manyOpen();
+    setImmediate(() => index.reload(state));
     const page = await new TaskList(state, index).page({ limit: 200 });
     expect(new Set(page.tasks.map(({ task }) => task)).size).toBe(page.tasks.length);
   });

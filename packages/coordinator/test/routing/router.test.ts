@@ -213,11 +213,11 @@ test("routing by text keeps the incumbent if a turn is unclear, and also counts 
   expect(chosen({ ...request, incumbentBonus: 0 }, [hotel(0.2, 0.7), train(0.25)])).toEqual(["hotel", "best"]);
 });
 
-test("routing by text prefers an idle agent to a long queue, unless the other is much more suitable", () => {
-  const busy = agent("busy", { hasExamples: true, affinity: 0.42, inFlight: 160 });
+test("routing by text lets a queue decide only between agents that fit about equally, however long it is", () => {
+  const busy = agent("busy", { hasExamples: true, affinity: 0.405, inFlight: 160 });
   const idle = agent("idle", { hasExamples: true, affinity: 0.4 });
   expect(chosen(TEXT, [busy, idle])).toEqual(["idle", "best"]);
-  expect(chosen(TEXT, [{ ...busy, affinity: 0.8 }, idle])).toEqual(["busy", "best"]);
+  expect(chosen(TEXT, [{ ...busy, affinity: 0.425, inFlight: 60_000 }, idle])).toEqual(["busy", "best"]);
 });
 
 test("a new agent is tried in one of twenty decisions, but never instead of an incumbent", () => {

@@ -25,6 +25,6 @@ it("a restarted coordinator does not count replayed entries, but knows the open 
   after.replica.onApplied(({ replayed }) => notices.push(replayed));
   after.replica.onCommitted(before.log);
   expect(after.ended).toEqual(["completed"]);
-  expect([...after.replica.index.openTasks().keys()]).toEqual(["t3"]);
+  expect([...after.replica.index.workingTasks().keys()]).toEqual(["t3"]);
   expect(notices.filter((replayed) => !replayed).length).toBe(before.log.length - logged);
 });

@@ -31,13 +31,13 @@ function restore(behind: SingleCoordinator, from: SingleCoordinator): void {
 describe("a coordinator whose state is replaced by a snapshot", () => {
   it("knows the open tasks and their workers as if it had applied every entry", async () => {
     const [from, behind] = [await ahead(), new SingleCoordinator()];
-    expect(behind.replica.index.openTasks().size).toBe(0);
+    expect(behind.replica.index.workingTasks().size).toBe(0);
     restore(behind, from);
-    expect([...behind.replica.index.openTasks()]).toEqual([...from.replica.index.openTasks()]);
+    expect([...behind.replica.index.workingTasks()]).toEqual([...from.replica.index.workingTasks()]);
     expect([...behind.replica.index.heldBy("w1")]).toEqual([...from.replica.index.heldBy("w1")]);
     // Again, with a state that has no open tasks.
     restore(behind, new SingleCoordinator());
-    expect(behind.replica.index.openTasks().size).toBe(0);
+    expect(behind.replica.index.workingTasks().size).toBe(0);
     expect(behind.replica.index.heldBy("w1").size).toBe(0);
   });
 

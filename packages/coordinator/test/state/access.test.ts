@@ -93,7 +93,7 @@ describe("a space's limits", () => {
     expect(state.one(retry, AT)).toMatchObject({ code: "TRIAD_SPACE_LIMIT" });
     state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 1 } }, AT);
     state.one(retry, AT);
-    expect(spaceAt(state.tx, "acme", AT)).toMatchObject({ tasks: 1, month: { usd: 0 } });
+    expect(spaceAt(state.tx, "acme", AT)).toMatchObject({ tasks: 1, month: { usd: 0.75 } });
     state.one(finished(state, "t1@acme"), AT);
     spend("t2", 0.25);
     state.one(finished(state, "t2@acme"), AT);

@@ -8,6 +8,7 @@ import { applyCommand } from "../../src/rules/state/apply.ts";
 import { factsOf } from "../../src/rules/state/facts.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { ChunkRecord, ConversationRecord, PartialRecord, TaskRecord } from "../../src/rules/state/records.ts";
+import { shareOf } from "../../src/rules/state/shares.ts";
 import { verifyChain } from "../../src/rules/transcript/transcript.ts";
 import { MemoryState, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
@@ -155,14 +156,24 @@ function foldOf(events: readonly TranscriptEvent[]): FactsDelta {
   return facts;
 }
 
+function checkShare(state: MemoryState, open: readonly TaskRecord[]): void {
+  const resting = open.filter(({ rests }) => rests !== undefined);
+  const bytes = open.reduce((sum, { id, rests }) => sum + (rests === undefined ? (state.input(id)?.bytes ?? 0) : 0), 0);
+  const forPeople = resting.filter(({ rests, parent }) => rests?.isForPerson === true && parent === undefined).length;
+  assert.deepEqual(shareOf(state, ""), { open: open.length, resting: resting.length, bytes, forPeople, scorings: 0 });
+  assert.deepEqual([state.meta().resting ?? 0, state.meta().openBytes], [resting.length, bytes]);
+  for (const { step } of resting) assert.ok(step?.members.every(({ state: is }) => is !== "assigned" && is !== "waiting") ?? true);
+}
+
 export function check(state: MemoryState): void {
   checkChunks(state);
   const open = [...state.list("task/").values()].filter((task) => (task as TaskRecord).phase !== "ended") as TaskRecord[];
   assert.equal(state.tx.meta().running, open.length);
   assert.deepEqual(
-    [...state.list(keys.opens).keys()].map((key) => key.slice(keys.opens.length)).sort(),
-    open.map((task) => task.id).sort(),
+    [...state.list(keys.opens).keys(), ...state.list(keys.rests).keys()].sort(),
+    open.map(({ id, rests }) => (rests === undefined ? keys.open(id) : keys.rest(id))).sort(),
   );
+  if (state.level() >= 3) checkShare(state, open);
   const fences = open.flatMap((task) => (task.step?.members ?? []).filter((m) => m.state === "assigned").map((m) => m.fence));
   assert.equal(new Set(fences).size, fences.length);
   for (const conversation of state.list("conv/").values() as Iterable<ConversationRecord>) {
@@ -215,6 +226,7 @@ export function play(moves: readonly Move[]): { readonly log: readonly Command[]
     check(state);
     const fresh = LiveIndex.of(state);
     for (const worker of WORKERS) assert.deepEqual([...index.heldBy(worker)].sort(), [...fresh.heldBy(worker)].sort());
+    assert.deepEqual(new Set(index.open.of("")), new Set(fresh.open.of("")));
     assert.deepEqual([...index.waiting()].sort(), [...fresh.waiting()].sort());
   }
   return { log, state };

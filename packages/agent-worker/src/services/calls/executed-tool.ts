@@ -5,7 +5,7 @@ import type { Tool } from "../../turn.ts";
 /** Functions of a tool that the SDK calls, besides `execute`. None of them does the tool's work. */
 const HELPERS: ReadonlySet<string> = new Set([
   ...["description", "inputSchema", "outputSchema", "contextSchema", "needsApproval", "toModelOutput", "supportsDeferredResults"],
-  ...["onInputStart", "onInputDelta", "onInputAvailable", "id", "certain", "undo"],
+  ...["onInputStart", "onInputDelta", "onInputAvailable", "id", "certain", "undo", "limits"],
 ]);
 
 /**

@@ -19,6 +19,7 @@ type State =
 
 export class Phase {
   private state: State = { is: "running" };
+  private ending: AbortController | undefined;
   private aborted: { readonly reason: unknown } | undefined;
   private readonly abortion: PromiseWithResolvers<never> = Promise.withResolvers<never>();
 
@@ -46,6 +47,20 @@ export class Phase {
   end(how: Ended): void {
     const { gate } = this;
     this.state = gate === undefined ? { is: how } : { is: how, gate };
+    this.ending?.abort();
+  }
+
+  /** Waits for the place of a call with limits. Undefined if the step's code has ended first. @throws the reason of an abort */
+  async placeOf(wait: (over: AbortSignal) => Promise<() => void>): Promise<(() => void) | undefined> {
+    this.ending ??= new AbortController();
+    try {
+      const free = await wait(this.ending.signal);
+      if (!this.isOver) return free;
+      free();
+    } catch (error) {
+      if (!this.isOver) throw error;
+    }
+    return undefined;
   }
 
   /** Holds the step's code back while `ask` runs, and for ever if the step is suspended meanwhile. */

@@ -36,6 +36,12 @@ export class StepActivity {
     if (this.underWay === 0) for (const go of this.idle.splice(0)) go();
   }
 
+  /** The step is not idle until the promise is settled. */
+  during<T>(promise: Promise<T>): Promise<T> {
+    this.enter();
+    return promise.finally(() => this.leave());
+  }
+
   /** The step's code has made a call, whatever its result. */
   moved(): void {
     this.moves++;

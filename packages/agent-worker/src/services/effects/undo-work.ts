@@ -116,7 +116,7 @@ export class UndoWork {
       await tried(() => undo(result as never, key), timeoutMs);
       return null;
     };
-    const problem = await problemOf(run(effect, undoOnce), false);
+    const problem = await problemOf(run({ ...effect, place: call.place }, undoOnce), false);
     if (delivered === undefined) return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
     return problem ?? (hasLostTry ? "its last try is undone, but an earlier one with another key may have happened too" : undefined);

@@ -7,6 +7,7 @@ import { asJson } from "../calls/tool-call.ts";
 import { recordedCall } from "../calls/tool-input.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../model.ts";
 import { askCounted, type ModelPorts } from "./ask-model.ts";
+import type { CallMeter } from "./call-meter.ts";
 import { firstAnswer, type ListedModel } from "./model-list.ts";
 
 export interface GenerationPorts extends ModelPorts {
@@ -44,8 +45,9 @@ export function callModel(
         began();
         ports.emit(text);
       };
-      const ask = async (): Promise<ModelAnswer> => {
-        const answer = stream ? await streamed(model, request, { ...ports, emit }) : await model.generate(request, ports.signal());
+      const ask = async (meter: CallMeter): Promise<ModelAnswer> => {
+        meter.sent([request.system, request.messages ?? request.prompt, request.rounds, request.tools], ports.signal());
+        const answer = stream ? await streamed(model, request, { ...ports, emit }, meter) : await model.generate(request, ports.signal());
         return { ...answer, text: withoutThoughts(answer.text) };
       };
       const { calls, ...answer } = await askCounted(model.label, ask, ports, declared);
@@ -65,7 +67,7 @@ export function callModel(
   });
 }
 
-async function streamed(model: Model, request: ModelRequest, ports: GenerationPorts): Promise<ModelAnswer> {
+async function streamed(model: Model, request: ModelRequest, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
   const thoughts = new ThoughtFilter();
   const say = (text: string): void => {
     if (text !== "") ports.emit(text);
@@ -75,7 +77,10 @@ async function streamed(model: Model, request: ModelRequest, ports: GenerationPo
     say(withoutThoughts(whole.text));
     return whole;
   }
-  const answer = await model.stream(request, ports.signal(), (piece) => say(thoughts.pass(piece)));
+  const answer = await model.stream(request, ports.signal(), (piece) => {
+    meter.heard(piece);
+    say(thoughts.pass(piece));
+  });
   say(thoughts.end());
   return answer;
 }

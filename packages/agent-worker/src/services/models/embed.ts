@@ -5,6 +5,7 @@ import type { AgentDefinition } from "../../define.ts";
 import type { AnyEmbeddingModel } from "../../turn.ts";
 import { type Embed, labelOf, type Model } from "../model.ts";
 import { askCounted, checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+import type { CallMeter } from "./call-meter.ts";
 
 export function embedOf({ label, embed: ask }: Model): Embed {
   if (ask !== undefined) return ask;
@@ -29,8 +30,12 @@ export async function embed(
   const embedded = (await ports.effects.run(call, async (key) => {
     checkBudget(ports);
     const model = await load(embedding.model);
-    const ask = embedOf(model);
-    const { vectors, ...spent } = await askCounted(model.label, () => ask([text], key, ports.signal()), ports, label);
+    const vectorsOf = embedOf(model);
+    const ask = (meter: CallMeter): ReturnType<Embed> => {
+      meter.sent(text, ports.signal());
+      return vectorsOf([text], key, ports.signal());
+    };
+    const { vectors, ...spent } = await askCounted(model.label, ask, ports, label);
     return { vector: vectors[0], ...spent };
   })) as { readonly vector: Float32Array } & Spent;
   ports.spend(embedded);

@@ -6,7 +6,7 @@
  */
 import { type Attempt, type GateReply, type GateRequest, limits, type ModelLimits, pause, untilAnswered } from "@triad/protocol";
 import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
-import type { CallEnd, Clock, ModelTurns } from "../ports.ts";
+import type { CallEnd, CallParty, Clock, ModelTurns } from "../ports.ts";
 
 const MINUTE_MS = 60_000;
 /** Longer than the leader holds back an answer. */
@@ -20,8 +20,8 @@ interface Line {
   readonly model: string;
   limits: ModelLimits;
   readonly calls: Set<number>;
-  /** In order. Each function lets its call begin. */
-  readonly waiting: Map<number, () => void>;
+  /** In order. `begin` lets the call begin. */
+  readonly waiting: Map<number, { readonly begin: () => void; readonly party: CallParty }>;
   tokens: number;
   pauseMs: number;
   readonly lately: { readonly atMs: number; readonly tokens: number }[];
@@ -43,17 +43,18 @@ export class ModelQueue implements ModelTurns {
   private readonly options: ModelQueueOptions;
   private readonly lines = new Map<string, Line>();
   private last = 0;
+  private sweptAtMs = 0;
   private closed = false;
 
   constructor(options: ModelQueueOptions) {
     this.options = options;
   }
 
-  enter(model: string, modelLimits: ModelLimits): { readonly call: number; readonly begun: Promise<void> } {
+  enter(model: string, modelLimits: ModelLimits, party: CallParty = [0, 0]): { readonly call: number; readonly begun: Promise<void> } {
     const line = this.lineOf(model);
     line.limits = modelLimits;
     const call = ++this.last;
-    const begun = new Promise<void>((resolve) => line.waiting.set(call, resolve));
+    const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, party }));
     if (this.isOpen(line)) this.begin(line, [call]);
     else this.tellSoon(line);
     return { call, begun };
@@ -80,11 +81,23 @@ export class ModelQueue implements ModelTurns {
   private lineOf(model: string): Line {
     let line = this.lines.get(model);
     if (line === undefined) {
+      this.sweep();
       const counts = { tokens: 0, pauseMs: 0, watchedUntilMs: 0, asked: 0, isDue: false };
       line = { model, limits: {}, calls: new Set(), waiting: new Map(), lately: [], ...counts };
       this.lines.set(model, line);
     }
     return line;
+  }
+
+  /** There may be a line for each user. One that knows nothing any more is forgotten. */
+  private sweep(): void {
+    const nowMs = this.options.clock.monotonicMs();
+    if (nowMs - this.sweptAtMs < MINUTE_MS) return;
+    this.sweptAtMs = nowMs;
+    for (const line of this.lines.values()) {
+      this.forgetOld(line);
+      if (line.calls.size + line.waiting.size + line.lately.length === 0 && nowMs >= line.watchedUntilMs) this.lines.delete(line.model);
+    }
   }
 
   /** Q1 */
@@ -99,7 +112,7 @@ export class ModelQueue implements ModelTurns {
       if (turn === undefined) continue;
       line.waiting.delete(call);
       line.calls.add(call);
-      turn();
+      turn.begin();
     }
   }
 
@@ -157,11 +170,14 @@ export class ModelQueue implements ModelTurns {
   private requestOf(line: Line): GateRequest {
     const { model, limits: modelLimits, calls, waiting, tokens, pauseMs, lately } = line;
     this.forgetOld(line);
+    const parties = [...waiting.values()].slice(0, limits.GATE_CALLS_MAX).map(({ party }) => party);
     return {
       kind: "gate",
       ...{ worker: this.options.worker, model, limits: modelLimits, tokens, pauseMs },
       calls: [...calls].slice(0, limits.GATE_CALLS_MAX),
       waiting: [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX),
+      ...(parties.some(([space]) => space !== 0) ? { spaces: parties.map(([space]) => space) } : {}),
+      ...(parties.some(([, user]) => user !== 0) ? { users: parties.map(([, user]) => user) } : {}),
       lately: { calls: lately.length, tokens: lately.reduce((sum, one) => sum + one.tokens, 0) },
     };
   }

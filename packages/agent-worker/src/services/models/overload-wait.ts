@@ -8,7 +8,8 @@
  */
 import { setTimeout as sleepFor } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
-import type { CallEnd, Sleep, TurnAtModel } from "../ports.ts";
+import type { LinePorts } from "../calls/call-limits.ts";
+import type { CallEnd, Sleep } from "../ports.ts";
 
 /** The first pause. */
 const PAUSE_MS = 250;
@@ -28,14 +29,9 @@ const ASKED_MS_MAX = 300_000;
 const TOLD_MS_MIN = 1_000;
 const TOO_MANY_REQUESTS = 429;
 
-export interface OverloadPorts {
-  signal(): AbortSignal;
+export interface OverloadPorts extends LinePorts {
   random(): number;
-  /** Stops the step's clock until the returned function is called. */
-  pause(): () => void;
   log(message: string): void;
-  /** Waits until the model may be called. The returned function reports how the call ended. Undefined without a cluster. */
-  readonly turn: TurnAtModel | undefined;
   /** Default: a timer. */
   readonly sleep?: Sleep | undefined;
   /** Whether the call may be made again after this error. Default: always. */

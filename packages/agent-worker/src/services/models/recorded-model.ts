@@ -17,6 +17,7 @@ import { withoutFence } from "../calls/typed-answer.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import type { Model, SdkModel } from "../model.ts";
 import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
+import type { CallMeter } from "./call-meter.ts";
 import { jsonTextOf } from "./given-messages.ts";
 import { firstAnswer, type ListedModel } from "./model-list.ts";
 import type { TokenCounts } from "./price.ts";
@@ -67,10 +68,10 @@ export function recordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = answered(options, ports, async (model, given, began) => {
+      const answer = answered(options, ports, async (model, given, came) => {
         isLive = true;
         const { stream } = await model.doStream(given);
-        return collect(ports.models.length === 1 ? stream : ReadableStream.from(watched(stream, began)), out, isTyped(given));
+        return collect(watched(stream, came), out, isTyped(given));
       });
       answer.then(
         async (recorded) => out.end(isLive ? undefined : await ports.replay(recorded)),
@@ -83,11 +84,13 @@ export function recordedModel(
 
 const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean => responseFormat?.type === "json";
 
-type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions, began: () => void) => Promise<LanguageModelV4GenerateResult>;
+/** Hears of each part of a stream, with its text. */
+type Came = (text: string) => void;
+type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions, came: Came) => Promise<LanguageModelV4GenerateResult>;
 
-async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, began: () => void): AsyncGenerator<LanguageModelV4StreamPart> {
+async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, came: Came): AsyncGenerator<LanguageModelV4StreamPart> {
   for await (const part of stream) {
-    began();
+    came("delta" in part ? part.delta : "");
     yield part;
   }
 }
@@ -99,10 +102,15 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
     firstAnswer(given.models, given, async (model, ports, began) => {
       const headers = { ...options.headers, "idempotency-key": key };
       const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
-      const once = async (): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
+      const once = async (meter: CallMeter): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
         const { model: sdkModel, loaded } = await ports.load(model);
         const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
-        const { request: _request, response, ...said } = await ask(sdkModel, { ...options, prompt, headers, abortSignal }, began);
+        const came: Came = (text) => {
+          began();
+          meter.heard(text);
+        };
+        meter.sent([prompt, options.tools], abortSignal);
+        const { request: _request, response, ...said } = await ask(sdkModel, { ...options, prompt, headers, abortSignal }, came);
         const { headers: _headers, body: _body, ...about } = response ?? {};
         const { inputTokens, outputTokens } = said.usage;
         const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;

@@ -50,7 +50,7 @@ export class AnswerStream {
 }
 
 /** @throws an error that the model's provider reports within the stream */
-export async function collect(stream: ReadableStream<Part>, out: AnswerStream, isJson: boolean): Promise<LanguageModelV4GenerateResult> {
+export async function collect(stream: AsyncIterable<Part>, out: AnswerStream, isJson: boolean): Promise<LanguageModelV4GenerateResult> {
   const answer = new CollectedAnswer();
   for await (const part of spoken(stream, isJson)) {
     if (part.type === "error") throw part.error;
@@ -61,9 +61,9 @@ export async function collect(stream: ReadableStream<Part>, out: AnswerStream, i
 }
 
 /** The parts without the thoughts that the model wrote into its text. */
-async function* spoken(stream: ReadableStream<Part>, isJson: boolean): AsyncGenerator<Part> {
+async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGenerator<Part> {
   const thoughts = new Map<string, ThoughtFilter>();
-  for await (const part of stream as AsyncIterable<Part>) {
+  for await (const part of stream) {
     if (part.type === "text-start") thoughts.set(part.id, new ThoughtFilter(isJson));
     const filter = "id" in part && part.type.startsWith("text") ? thoughts.get(part.id) : undefined;
     const held = part.type === "text-end" ? (filter?.end() ?? "") : "";

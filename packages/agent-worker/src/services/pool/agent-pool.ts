@@ -147,6 +147,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
    * person, its thread ends it by itself, without firing the signal.
    */
   async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
+    if (command.type === "CallPaid") return this.options.sink.record(command, bytes);
     const { fence } = command;
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted) return { outcome: "fenced" };

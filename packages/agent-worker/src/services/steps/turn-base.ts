@@ -5,6 +5,7 @@ import type { AgentDefinition } from "../../define.ts";
 import { sha256 } from "../../sha256.ts";
 import type { AskOptions, EffectOptions } from "../../turn.ts";
 import { askPerson } from "../calls/ask-person.ts";
+import { type LinePorts, placeFor } from "../calls/call-limits.ts";
 import { sleep } from "../calls/sleep.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
 import type { JournalPorts, StepJournal } from "../effects/effect-call.ts";
@@ -18,7 +19,7 @@ import { StepTraps } from "./step-traps.ts";
 import { contextOf } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 
-export class TurnBase {
+export abstract class TurnBase {
   readonly task: string;
   readonly step: number;
   readonly agent: string;
@@ -184,10 +185,16 @@ export class TurnBase {
     return (await askPerson(question, options, this.effects)) as never;
   }
 
+  protected abstract get linePorts(): LinePorts;
+
   async effect<T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options: EffectOptions = {}): Promise<T> {
     this.randomness.turnOff(name);
-    const { onDoubt = "sameKey", id, certain, undo } = options;
-    return (await this.effects.run({ kind: OWN_CALL, name, input, onDoubt, certain, undo, ...(id === undefined ? {} : { id }) }, run)) as T;
+    const { onDoubt = "sameKey", id, certain, undo, limits } = options;
+    const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
+    return (await this.effects.run(
+      { kind: OWN_CALL, name, input, onDoubt, certain, undo, place, ...(id === undefined ? {} : { id }) },
+      run,
+    )) as T;
   }
 
   now(): number {

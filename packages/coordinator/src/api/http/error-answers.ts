@@ -55,9 +55,15 @@ function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, " ");
 }
 
+/** A limit of a space knows when it ends. */
+function secondsToWait({ code, details }: TriadError): number {
+  const { retryAt = 0 } = (code === "TRIAD_SPACE_LIMIT" ? (details ?? {}) : {}) as { readonly retryAt?: number };
+  return Math.max(RETRY_AFTER_SECONDS, Math.ceil((retryAt - Date.now()) / 1_000));
+}
+
 export function answerOf(error: TriadError): HttpAnswer {
   const headers: Record<string, string> = { "content-type": "application/json; charset=utf-8" };
-  if (error.status === 429 || error.status === 503) headers["retry-after"] = String(RETRY_AFTER_SECONDS);
+  if (error.status === 429 || error.status === 503) headers["retry-after"] = String(secondsToWait(error));
   if (error.status === 415) headers["accept-encoding"] = BODY_ENCODINGS;
   if (error.status === 401) headers["www-authenticate"] = "Bearer";
   return { status: error.status, headers, body: JSON.stringify({ error: { ...error.toBody(), message: oneLine(error.message) } }) };

@@ -4,9 +4,10 @@
  */
 import type { ServerResponse } from "node:http";
 import { TriadError } from "@triad/protocol";
+import { SharedPlaces } from "./shared-places.ts";
 
 export interface HeldRequest {
-  /** Aborted when the client disconnects or the server closes. */
+  /** Aborted when the client disconnects or the server closes. If the sender may not see the answer any more, its reason is a TriadError. */
   readonly signal: AbortSignal;
   /** Frees the place. Must be called once, however the request ends. */
   release(): void;
@@ -14,19 +15,19 @@ export interface HeldRequest {
 
 export class HeldRequests {
   readonly #held = new Set<AbortController>();
-  readonly #checks = new WeakMap<ServerResponse, () => Promise<void>>();
-  readonly #max: number;
+  readonly #senders = new WeakMap<ServerResponse, { readonly space: string; readonly check: () => Promise<void> }>();
+  readonly #places: SharedPlaces;
   readonly #recheckMs: number;
   #closing = false;
 
   constructor(max: number, recheckMs: number) {
-    this.#max = max;
+    this.#places = new SharedPlaces(max);
     this.#recheckMs = recheckMs;
   }
 
   /** @param check rejects if the sender may not send this request. It is repeated if the request is held. */
-  checked(response: ServerResponse, check: () => Promise<void>): void {
-    this.#checks.set(response, check);
+  checked(response: ServerResponse, space: string, check: () => Promise<void>): void {
+    this.#senders.set(response, { space, check });
   }
 
   get closing(): boolean {
@@ -39,22 +40,26 @@ export class HeldRequests {
 
   /** Throws TRIAD_OVERLOADED if too many requests are open. */
   hold(response: ServerResponse): HeldRequest {
-    if (this.#held.size >= this.#max)
+    const { space = "", check } = this.#senders.get(response) ?? {};
+    const free = this.#places.take(space);
+    if (free === undefined)
       throw new TriadError("TRIAD_OVERLOADED", "Too many requests are open at this coordinator. Repeat this one later.");
     const controller = new AbortController();
     const abort = (): void => controller.abort();
     // "close" is also emitted after a normal end, but release() has removed the listener by then.
     response.once("close", abort);
     this.#held.add(controller);
-    const check = this.#checks.get(response);
-    const repeated = setInterval(() => void check?.().catch((error: unknown) => isRefusal(error) && abort()), this.#recheckMs);
+    const repeated = setInterval(
+      () => void check?.().catch((error: unknown) => isRefusal(error) && controller.abort(error)),
+      this.#recheckMs,
+    );
     if (this.#closing || response.destroyed) controller.abort();
     return {
       signal: controller.signal,
       release: () => {
         clearInterval(repeated);
         response.off("close", abort);
-        this.#held.delete(controller);
+        if (this.#held.delete(controller)) free();
       },
     };
   }

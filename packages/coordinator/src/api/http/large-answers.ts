@@ -7,6 +7,7 @@ import { setImmediate as nextIteration } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
 import type { FastifyReply } from "fastify";
 import { isLarge, jsonPieces } from "./json-pieces.ts";
+import { SharedPlaces } from "./shared-places.ts";
 
 /** Large answers sent at the same time. Each holds up to VIEW_BODIES_BYTES_MAX of text. */
 const LARGE_ANSWERS_MAX = 8;
@@ -14,19 +15,19 @@ const LARGE_ANSWERS_MAX = 8;
 const LARGE_ANSWER_MS = 120_000;
 
 export class LargeAnswers {
-  private sending = 0;
+  private readonly places = new SharedPlaces(LARGE_ANSWERS_MAX);
 
   /** Throws TRIAD_OVERLOADED if too many large answers are being sent. */
   send(reply: FastifyReply, view: object): FastifyReply {
     if (!isLarge(view)) return reply.send(view);
-    if (this.sending >= LARGE_ANSWERS_MAX)
+    const free = this.places.take(reply.request.caller?.space ?? "");
+    if (free === undefined)
       throw new TriadError("TRIAD_OVERLOADED", "This coordinator is sending too many large answers. Repeat the request later.");
-    this.sending++;
     const pieces = Readable.from(paced(view), { objectMode: false });
     const late = setTimeout(() => reply.raw.destroy(), LARGE_ANSWER_MS);
     pieces.once("close", () => {
       clearTimeout(late);
-      this.sending--;
+      free();
     });
     return reply.type("application/json; charset=utf-8").send(pieces);
   }

@@ -2,9 +2,12 @@
 import { labelsOf, type OpenQuestion, type QuestionList, spaceOf } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
+import type { OpenTask } from "../../leader/live/open-index.ts";
 import { waitingView } from "../../leader/questions/waiting-view.ts";
-import { questions } from "../../rules/state/journal.ts";
-import type { Member, TaskRecord } from "../../rules/state/records.ts";
+import { keys } from "../../rules/state/keys.ts";
+import type { EffectRecord } from "../../rules/state/records.ts";
+import type { ListedQuestion } from "../../rules/state/rest-records.ts";
+import { listedQuestions } from "../../rules/state/resting.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { Pace } from "../views/pace.ts";
 import { beginning } from "../views/task-row.ts";
@@ -13,29 +16,33 @@ import type { QuestionQuery } from "./api.ts";
 
 /** Enough of a task's input to decide about it. */
 const INPUT_LENGTH = 400;
+/** So many resting tasks take as long as one that must be read. */
+const LOOKS_PER_READ = 200;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
-/** A question without its texts. */
 interface Entry {
-  /** Sorts like the list, and is its cursor. */
-  readonly order: string;
-  readonly task: TaskRecord;
-  readonly step: number;
-  readonly member: Member;
-  readonly n: number;
-  readonly askedAt: number;
-  readonly dueAt: number;
+  readonly task: string;
+  readonly question: ListedQuestion;
 }
 
 const digits = (value: number, length: number): string => String(value).padStart(length, "0");
 
+/** Sorts like the list, and is its cursor. */
+const orderOf = ({ task, question: { dueAt, askedAt, member, n } }: Entry): string =>
+  `${digits(dueAt ?? NEVER, 16)}.${digits(askedAt, 16)}.${task}.${digits(member, 2)}.${digits(n, 3)}`;
+
+function inOrder(a: Entry, b: Entry): number {
+  const due = (a.question.dueAt ?? NEVER) - (b.question.dueAt ?? NEVER);
+  return due || a.question.askedAt - b.question.askedAt || (orderOf(a) < orderOf(b) ? -1 : 1);
+}
+
 export class Inbox {
   private readonly state: StateReader;
-  private readonly index: Pick<LiveIndex, "openTasks">;
-  /** A task gets a new record whenever its questions change. So only changed tasks are read again. */
-  private readonly known = new WeakMap<TaskRecord, readonly Entry[]>();
+  private readonly index: Pick<LiveIndex, "open">;
+  /** A task gets a new entry in the index whenever its questions change. So only changed tasks are read again. */
+  private readonly known = new WeakMap<OpenTask, readonly ListedQuestion[]>();
 
-  constructor(state: StateReader, index: Pick<LiveIndex, "openTasks">) {
+  constructor(state: StateReader, index: Pick<LiveIndex, "open">) {
     this.state = state;
     this.index = index;
   }
@@ -43,17 +50,24 @@ export class Inbox {
   async page({ agent, task: root, space = "", limit, after = "" }: QuestionQuery): Promise<QuestionList> {
     const counts = new Map<string, number>();
     const first: Entry[] = [];
-    const cut = (): unknown => first.sort((a, b) => (a.order < b.order ? -1 : 1)).splice(limit + 1);
+    /** What comes after this one is not on the page. */
+    let bound: Entry | undefined;
+    const cut = (): void => {
+      first.sort(inOrder).splice(limit + 1);
+      bound = first[limit];
+    };
     const pace = new Pace();
-    for (const task of [...this.index.openTasks().values()]) {
-      if (task.status !== "waiting" || (space !== "" && spaceOf(task.id) !== space)) continue;
-      if (root !== undefined && !this.belongsTo(task, root)) continue;
-      for (const entry of this.entriesOf(task)) {
-        const asker = entry.member.agent ?? "";
+    let looked = 0;
+    for (const task of root === undefined ? this.index.open.of(space) : this.withCalled(root)) {
+      if (!task.isAsking || (space !== "" && spaceOf(task.id) !== space)) continue;
+      for (const question of task.questions ?? this.questionsOf(task)) {
+        const entry = { task: task.id, question };
+        const asker = question.agent;
         counts.set(asker, (counts.get(asker) ?? 0) + 1);
-        if ((agent ?? asker) === asker && entry.order > after && first.push(entry) > 2 * limit) cut();
+        if ((agent ?? asker) !== asker || (bound !== undefined && inOrder(bound, entry) < 0)) continue;
+        if ((after === "" || orderOf(entry) > after) && first.push(entry) > 2 * limit) cut();
       }
-      if (pace.took()) await pace.rest();
+      if ((task.questions === undefined || ++looked % LOOKS_PER_READ === 0) && pace.took()) await pace.rest();
     }
     cut();
     const shown: OpenQuestion[] = [];
@@ -63,34 +77,35 @@ export class Inbox {
     }
     const agents = [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, asked]) => ({ agent: name, questions: asked }));
     const total = agent === undefined ? agents.reduce((sum, one) => sum + one.questions, 0) : (counts.get(agent) ?? 0);
-    const next = first.length > limit ? first[limit - 1]?.order : undefined;
-    return { questions: shown, total, agents, ...(next === undefined ? {} : { next }) };
+    const last = first.length > limit ? first[limit - 1] : undefined;
+    return { questions: shown, total, agents, ...(last === undefined ? {} : { next: orderOf(last) }) };
   }
 
-  private belongsTo({ id, parent }: TaskRecord, root: string): boolean {
-    const caller = parent && this.index.openTasks().get(parent.task);
-    return id === root || (caller !== undefined && this.belongsTo(caller, root));
+  /** The task, and the unfinished ones that it waits for, at any depth. */
+  private withCalled(id: string): readonly OpenTask[] {
+    const effects = [...this.state.list(keys.allEffects(id)).values()] as EffectRecord[];
+    const called = new Set(effects.flatMap(({ call, outcome }) => (call === undefined || outcome !== null ? [] : [call])));
+    return [this.index.open.get(id) ?? [], ...[...called].map((call) => this.withCalled(call))].flat();
   }
 
-  private entriesOf(task: TaskRecord): readonly Entry[] {
-    const { id, step, deadlineAt, openedAt } = task;
-    const known = this.known.get(task);
-    if (known !== undefined || step === null) return known ?? [];
-    const entries = questions(this.state, id, step).map(({ member, effect: { n, until = NEVER, startedAt: askedAt = openedAt } }) => {
-      const dueAt = Math.min(until, deadlineAt ?? NEVER);
-      const order = [digits(dueAt, 16), digits(askedAt, 16), id, digits(member.member, 2), digits(n, 3)].join(".");
-      return { order, task, step: step.n, member, n, askedAt, dueAt };
-    });
-    this.known.set(task, entries);
-    return entries;
+  /** Of a task that does not rest. */
+  private questionsOf(open: OpenTask): readonly ListedQuestion[] {
+    const known = this.known.get(open);
+    if (known !== undefined) return known;
+    const task = this.state.task(open.id);
+    const read = task === undefined ? [] : listedQuestions(this.state, task);
+    this.known.set(open, read);
+    return read;
   }
 
   /** Nothing if it was answered while the list was read. */
-  private viewOf({ task, step, member, n, askedAt, dueAt }: Entry): readonly OpenQuestion[] {
-    const effect = this.state.effect(task.id, step, member.member, n);
-    if (effect?.state !== "asked") return [];
+  private viewOf({ task: id, question: { step, member: number, n, askedAt, dueAt } }: Entry): readonly OpenQuestion[] {
+    const task = this.state.task(id);
+    const member = task?.step?.members[number];
+    const effect = this.state.effect(id, step, number, n);
+    if (task === undefined || member === undefined || effect?.state !== "asked") return [];
     const about = { task: task.id, conversation: task.conversation, input: beginning(inputOf(this.state, task), INPUT_LENGTH) };
-    const times = { askedAt: iso(askedAt), ...(dueAt === NEVER ? {} : { dueAt: iso(dueAt) }) };
+    const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [{ ...about, ...labelsOf(task), ...times, waiting: waitingView(step, member, effect) }];
   }
 }

@@ -1,8 +1,11 @@
 /** The load that the router sees: assignments in the state, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
-import type { Assignment } from "@triad/protocol";
+import { type Assignment, spaceOf } from "@triad/protocol";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { LiveIndex } from "./live-index.ts";
-import { StepCounts } from "./step-counts.ts";
-import type { WaitingQueue } from "./waiting-queue.ts";
+import { addTo, StepCounts } from "./step-counts.ts";
+import { NOBODY, partyOf } from "./turns.ts";
+import { holdingsAt, leadOf, type Running, type WaitingQueue } from "./waiting-queue.ts";
 
 export class Load {
   private readonly index: LiveIndex;
@@ -10,6 +13,7 @@ export class Load {
   /** Picks of entries in flight by task, at most one for a member of a step. */
   private readonly picked = new Map<string, readonly Assignment[]>();
   private readonly counts = new StepCounts();
+  private readonly bySpace = new Map<string, number>();
 
   constructor(index: LiveIndex, waiting: WaitingQueue) {
     this.index = index;
@@ -21,6 +25,7 @@ export class Load {
       this.remove(this.picksOf(pick.task).filter(({ step, member }) => step === pick.step && member === pick.member));
       this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
       this.counts.add(pick.agent, pick.worker, 1);
+      addTo(this.bySpace, spaceOf(pick.task), 1);
     }
   }
 
@@ -30,6 +35,7 @@ export class Load {
       const all = this.picksOf(pick.task);
       if (!all.includes(pick)) continue;
       this.counts.add(pick.agent, pick.worker, -1);
+      addTo(this.bySpace, spaceOf(pick.task), -1);
       if (all.length === 1) this.picked.delete(pick.task);
       else this.picked.set(pick.task, all.toSpliced(all.indexOf(pick), 1));
     }
@@ -42,6 +48,7 @@ export class Load {
   clear(): void {
     this.picked.clear();
     this.counts.clear();
+    this.bySpace.clear();
   }
 
   isPicked(task: string, step: number, member: number): boolean {
@@ -53,8 +60,29 @@ export class Load {
   }
 
   /** The number of waiting tasks that compete with this one for the agent. */
-  waitingAhead(task: string, agent: string, placeFree: boolean): number {
-    return this.waiting.aheadOf(task, agent, placeFree);
+  waitingAhead(task: TaskRecord | undefined, agent: string, placeFree: boolean): number {
+    return this.waiting.aheadOf(task?.id ?? "", agent, placeFree, task === undefined ? NOBODY : partyOf(task));
+  }
+
+  /** How many more steps the space may run. */
+  roomOf(tx: StateReader, space: string, extra: readonly Assignment[]): number {
+    const most = space === "" ? undefined : tx.space(space)?.limits.steps;
+    if (most === undefined) return Number.POSITIVE_INFINITY;
+    return most - this.index.stepsOfSpace(space) - (this.bySpace.get(space) ?? 0) - count(extra, ({ task }) => spaceOf(task) === space);
+  }
+
+  running(tx: StateReader, extra: readonly Assignment[]): Running {
+    return { steps: this.index.parties, isFull: (space) => this.roomOf(tx, space, extra) <= 0 };
+  }
+
+  /**
+   * Whether a step that was never in the queue must leave a place to those that are. A task that has the place already gives it up only to a party that has
+   * at least two places less.
+   */
+  mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
+    const next = this.waiting.nextAt(agent, this.running(tx, []));
+    if (next === undefined || !hasPlace) return next !== undefined;
+    return leadOf(partyOf(task), next, holdingsAt(agent, { steps: this.index.parties, isFull: () => false })) > 1;
   }
 
   stepsIn(agent: string, worker: string, extra: readonly Assignment[]): number {

@@ -1,6 +1,6 @@
 /** Counts steps by agent, by worker, and by both. */
 
-function add(counts: Map<string, number>, key: string, by: number): void {
+export function addTo(counts: Map<string, number>, key: string, by: number): void {
   const count = (counts.get(key) ?? 0) + by;
   if (count > 0) counts.set(key, count);
   else counts.delete(key);
@@ -16,8 +16,8 @@ export class StepCounts {
       there = { steps: 0, agents: new Map() };
       this.workers.set(worker, there);
     }
-    add(this.agents, agent, by);
-    add(there.agents, agent, by);
+    addTo(this.agents, agent, by);
+    addTo(there.agents, agent, by);
     there.steps += by;
     if (there.steps <= 0) this.workers.delete(worker);
   }

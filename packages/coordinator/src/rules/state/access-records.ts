@@ -21,7 +21,7 @@ export interface SpaceRecord {
   readonly tasks: number;
   /** Tasks opened in the minute that began at this log time. */
   readonly minute: { readonly from: number; readonly tasks: number };
-  /** Cost of the tasks that ended in this month. */
+  /** Cost of the calls that were made in this month. Until level 2: of the tasks that ended in it. */
   readonly month: { readonly from: number; readonly usd: number };
 }
 

@@ -6,6 +6,7 @@ import { type Asker, candidatesFor, isOnlyForInternal, ONLY_INTERNAL, unreachabl
 import { isFree } from "./conversation-order.ts";
 import { deltaBytes } from "./facts.ts";
 import { SCORING_PREFIX } from "./score-records.ts";
+import { overloadOf } from "./shares.ts";
 import type { StateReader } from "./state-reader.ts";
 import { unknownSkills } from "./unknown-skills.ts";
 
@@ -63,10 +64,8 @@ export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, 
   const misfit = misfitOf(app, command, asker);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
-  const meta = app.tx.meta();
-  if (meta.running >= limits.OPEN_TASKS_MAX || meta.openBytes + requestBytes(command) > limits.OPEN_TASK_BYTES_MAX) {
-    return refused("TRIAD_OVERLOADED", `${meta.running} tasks are open`);
-  }
+  const overload = overloadOf(app.tx, command.task, requestBytes(command));
+  if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
   const queue = conversation?.queue.length ?? 0;
   if (conversation?.id.startsWith(SCORING_PREFIX) === true && app.tx.task(conversation.id)?.scores !== undefined)

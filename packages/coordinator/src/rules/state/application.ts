@@ -39,6 +39,8 @@ export type StateEvent =
   /** A record refers to these chunks now. Coordinators that lack one fetch it from the others. */
   | { readonly kind: "referred"; readonly chunks: readonly string[] }
   | { readonly kind: "team" }
+  /** A space has other limits. From level 3 on. */
+  | { readonly kind: "limits" }
   /** A new version of the team failed, and the previous one is active again. */
   | { readonly kind: "takenBack"; readonly version: string; readonly reason: string }
   /** A task was rated, or one of its scores has its result. */
@@ -62,6 +64,8 @@ export class Application {
   readonly undoing: string[] = [];
   /** Ended tasks with their last events. After the command, they are scored. */
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
+  /** The tasks that were written and may rest now, or no longer. See resting.ts. */
+  readonly mayRest: string[] = [];
   private assigned = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {
@@ -83,6 +87,8 @@ export class Application {
 
   putTask(task: TaskRecord): void {
     this.tx.put(keys.task(task.id), task);
+    const isParked = task.step?.members.some(({ state }) => state === "parked") === true;
+    if ((isParked || task.rests !== undefined || task.startAt !== undefined) && this.mayRest.at(-1) !== task.id) this.mayRest.push(task.id);
   }
 
   putConversation(conversation: ConversationRecord): void {

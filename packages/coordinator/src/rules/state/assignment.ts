@@ -5,6 +5,7 @@ import type { Application } from "./application.ts";
 import { variantFor } from "./draws.ts";
 import { pinStart } from "./pinned-view.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "./records.ts";
+import { waitsForMoney } from "./spaces.ts";
 
 /** A member that waits for its first assignment. */
 export function newMember(member: number, agent: string | null): Member {
@@ -59,6 +60,8 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
     const member = current.step.members[pick.member];
     if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
     if (member.agent !== null && member.agent !== pick.agent) continue;
+    // The leader made the pick before the last calls were counted.
+    if (waitsForMoney(app.tx, current, app.at)) break;
     if (app.tx.agent(pick.agent) === undefined || !holds(app.tx.worker(pick.worker), pick.workerToken)) continue;
     if (current.step.members.some((other) => other.member !== member.member && other.agent === pick.agent)) continue;
     current = assignOne(app, current, member, pick);

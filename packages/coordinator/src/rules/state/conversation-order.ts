@@ -34,6 +34,11 @@ export function sleepsUntil(task: TaskRecord): number | undefined {
   return ends.length === 0 || ends.length < parked.length ? undefined : Math.min(...ends);
 }
 
+/** Whether the task has a question for a person. */
+export function isAsking(task: TaskRecord): boolean {
+  return task.status === "waiting" && sleepsUntil(task) === undefined;
+}
+
 /** Whether another task of the conversation may run now. */
 export function isFree(tx: StateReader, { busy }: ConversationRecord): boolean {
   return busy === null || waitsForPeople(tx, tx.task(busy));

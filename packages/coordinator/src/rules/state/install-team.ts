@@ -75,7 +75,9 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
     forgetVariants(app, name);
     if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
   }
-  for (const task of openTasks(app)) failIfGone(app, task, gone);
+  // A resting step has its agent. There may be millions, so they are read only if an agent is gone.
+  for (const list of gone.length === 0 ? [keys.opens] : [keys.opens, keys.rests])
+    for (const id of listed(app, list)) failIfGone(app, id, gone);
 }
 
 /** Keeps what was learned, by agent and skill. A new skill starts with its declared quality. */
@@ -100,21 +102,19 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
   };
 }
 
+const listed = ({ tx }: Application, prefix: string): readonly string[] =>
+  Array.from(tx.list(prefix).keys(), (key) => key.slice(prefix.length));
+
+/** The unfinished tasks that don't rest. */
 export function openTasks(app: Application): readonly TaskRecord[] {
-  const found: TaskRecord[] = [];
-  for (const key of app.tx.list(keys.opens).keys()) {
-    const task = app.tx.task(key.slice(keys.opens.length));
-    if (task !== undefined) found.push(task);
-  }
-  return found;
+  return listed(app, keys.opens).flatMap((id) => app.tx.task(id) ?? []);
 }
 
 /** Fails a task whose step is reserved for an agent that the new team lacks, or that nobody in the team can take. */
-function failIfGone(app: Application, seen: TaskRecord, gone: readonly string[]): void {
-  // Read again, because an earlier failure may have started this task.
-  const task = app.tx.task(seen.id);
-  const conversation = task === undefined ? undefined : app.tx.conversation(task.conversation);
-  if (task === undefined || task.step === null || conversation === undefined) return;
+function failIfGone(app: Application, id: string, gone: readonly string[]): void {
+  // Read only now, because an earlier failure may have started this task.
+  const task = app.tx.task(id);
+  if (task === undefined || task.step === null) return;
   const lost = task.step.members.find((member) => member.agent !== null && gone.includes(member.agent));
   const open = task.step.members.some((member) => member.agent === null);
   const error =
@@ -123,7 +123,8 @@ function failIfGone(app: Application, seen: TaskRecord, gone: readonly string[])
       : open
         ? unservable(app, task, task.step.requires)
         : undefined;
-  if (error === undefined) return;
+  const conversation = error === undefined ? undefined : app.tx.conversation(task.conversation);
+  if (error === undefined || conversation === undefined) return;
   if (task.undoing === undefined) endTask(app, task, conversation, "failed", { error, picks: [] });
   else askToUndo(app, task, error);
 }

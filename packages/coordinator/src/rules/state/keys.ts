@@ -106,7 +106,12 @@ export const keys = {
   /** By the digest of the request. */
   request: (digest: string): string => `request/${digest}`,
   task: kept((id) => `task/${id}`) as ById,
-  /** Marks unfinished tasks, so that a restart finds them without reading all tasks. */
+  /** An unfinished task that only waits. See resting.ts. */
+  rest: (task: string): string => `rest/${task}`,
+  rests: "rest/",
+  /** Also for the space "". */
+  share: kept((space) => `share/${space}`) as ById,
+  /** Marks the other unfinished tasks, so that a restart finds them without reading all tasks. */
   open: (task: string): string => `open/${task}`,
   opens: "open/",
   input: kept((id) => `input/${id}`) as ById,

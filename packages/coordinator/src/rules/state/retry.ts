@@ -6,6 +6,7 @@ import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
 import { unlistEnd } from "./retention.ts";
 import { unscore } from "./scoring.ts";
+import { overloadOf } from "./shares.ts";
 import { spaceRefusal } from "./spaces.ts";
 import type { StateReader } from "./state-reader.ts";
 import { countTask } from "./task-counts.ts";
@@ -27,8 +28,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     const message = `task ${task.id} can't be retried: its caller has gone on without it, so its work could be done twice`;
     return refused("TRIAD_TASK_NOT_RETRYABLE", message);
   }
-  if (tx.meta().running >= limits.OPEN_TASKS_MAX) return refused("TRIAD_OVERLOADED", `${tx.meta().running} tasks are open`);
-  const full = spaceRefusal(tx, task.id, app.at);
+  const full = overloadOf(tx, task.id, 0) ?? spaceRefusal(tx, task.id, app.at);
   if (full !== undefined) return full;
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return { ...ok, task: task.id, status: reopen(app, { ...task, resolutions }, command.assign) };

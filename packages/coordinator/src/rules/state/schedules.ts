@@ -7,7 +7,16 @@
  * S2: A slot that opened no task is counted as missed, with the reason.
  * S3: A schedule that takes another's place also takes its slot, if that has come and is not started yet. What the leader had computed for the other no longer counts.
  */
-import { type AddSchedule, type CommandResult, limits, type RemoveSchedule, type StartSlot, type TaskError } from "@triad/protocol";
+import {
+  type AddSchedule,
+  type CommandResult,
+  hasShare,
+  limits,
+  type RemoveSchedule,
+  type StartSlot,
+  spaceOf,
+  type TaskError,
+} from "@triad/protocol";
 import { misfitOf } from "./admission.ts";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
@@ -30,9 +39,9 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
   if (nextAt === undefined || nextAt <= app.at) return refused("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
   const misfit = misfitOf(app, order);
   if (misfit !== undefined) return misfit;
-  if (before === undefined && app.tx.list(keys.schedules).size >= limits.SCHEDULES_MAX) {
-    return refused("TRIAD_SCHEDULES_MAX", `there are ${limits.SCHEDULES_MAX} schedules`);
-  }
+  const all = before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
+  const own = all.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
+  if (!hasShare(own, all.length, limits.SCHEDULES_MAX)) return refused("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
   const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
   const record: ScheduleRecord = {
     ...{ last: null, missed: 0, lastMissed: null },

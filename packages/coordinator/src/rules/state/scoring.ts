@@ -5,12 +5,13 @@
  * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a conversation of its own, so nothing waits for it.
  * - S2: It is in no list, count or limit of tasks, and has no events. It is removed together with the scored task.
  */
-import { idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, spaceOf, utf8Bytes } from "@triad/protocol";
+import { hasShare, idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, spaceOf, utf8Bytes } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { hasFailed, putOutcome } from "./count-scores.ts";
 import type { TaskRecord } from "./records.ts";
 import { removeScorings } from "./retention.ts";
 import { NO_OUTCOME, SCORING_PREFIX, type ScoreResult } from "./score-records.ts";
+import { shareOf } from "./shares.ts";
 import { addTask } from "./task-lifecycle.ts";
 import { placeOf } from "./version-choice.ts";
 
@@ -34,9 +35,10 @@ export function afterEnd(app: Application, id: string, sees: number): void {
 }
 
 function beginScore(app: Application, scored: TaskRecord, name: string, sees: number): ScoreResult {
-  if ((app.tx.meta().scorings ?? 0) >= SCORINGS_OPEN_MAX) {
+  const own = shareOf(app.tx, spaceOf(scored.id)).scorings;
+  if (!hasShare(own, app.tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX)) {
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
-    return { name, score: null, error: `skipped, because ${SCORINGS_OPEN_MAX} scores were waiting` };
+    return { name, score: null, error: `skipped, because ${own} scores were waiting` };
   }
   const task = idIn(spaceOf(scored.id), `${SCORING_PREFIX}${app.sha256(utf8Bytes(`${scored.id} ${name} ${app.seq}`)).slice(0, 24)}`);
   const order = { input: name, observations: [], facts: {}, strategy: { kind: "single" }, maxTransitions: 0, to: SCORING_AGENT } as const;

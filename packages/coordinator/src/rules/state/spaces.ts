@@ -1,13 +1,14 @@
 /**
- * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that they call belong to them, and so does their cost.
+ * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that they call belong to them.
  *
- * The cost of a task counts when it ends. So a month's limit can be exceeded by the tasks that run when it is reached, each by at most its budget.
+ * Each call of a model counts when it ends, and no step begins once the month's money is spent. So only the steps that run can exceed the limit.
  */
 import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
 import type { SpaceRecord } from "./access-records.ts";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { TaskRecord } from "./records.ts";
+import { shareOf } from "./shares.ts";
 import type { StateReader } from "./state-reader.ts";
 
 const MINUTE_MS = 60_000;
@@ -32,13 +33,13 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
   if (space === "") return undefined;
   const { limits, tasks, minute, month } = spaceAt(tx, space, at);
   const stop = (message: string, details: object): CommandResult => refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
-  if (limits.tasks !== undefined && tasks >= limits.tasks)
+  if (limits.tasks !== undefined && tasks - shareOf(tx, space).forPeople >= limits.tasks)
     return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
   if (limits.tasksPerMinute !== undefined && minute.tasks >= limits.tasksPerMinute) {
     const retryAt = minute.from + MINUTE_MS;
     return stop(`may open ${limits.tasksPerMinute} tasks a minute`, { tasksPerMinute: limits.tasksPerMinute, retryAt });
   }
-  if (limits.usdPerMonth !== undefined && month.usd >= limits.usdPerMonth) {
+  if (limits.usdPerMonth !== undefined && isSpent(month.usd, limits.usdPerMonth)) {
     return stop(`has spent its ${limits.usdPerMonth} dollars of this month`, {
       usdPerMonth: limits.usdPerMonth,
       retryAt: monthOf(month.from + 31 * DAY_MS),
@@ -51,18 +52,34 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
 export function countInSpace(app: Application, task: TaskRecord, change: 1 | -1): void {
   const space = spaceOf(task.id);
   if (space === "" || task.parent !== undefined) return;
-  const { limits, tasks, minute, month } = spaceAt(app.tx, space, app.at);
-  const record: SpaceRecord = {
-    limits,
+  const before = spaceAt(app.tx, space, app.at);
+  const { tasks, minute } = before;
+  app.tx.put(keys.space(space), {
+    ...before,
     tasks: tasks + change,
     minute: change === 1 ? { ...minute, tasks: minute.tasks + 1 } : minute,
-    month: { ...month, usd: Math.max(0, month.usd - change * (task.usage?.costUsd ?? 0)) },
-  };
-  app.tx.put(keys.space(space), record);
+  });
 }
+
+export function chargeSpace({ tx, at }: Pick<Application, "tx" | "at">, space: string, usd: number): void {
+  if (space === "" || usd === 0) return;
+  const before = spaceAt(tx, space, at);
+  tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
+}
+
+/** Whether the task's next step waits, because its space has spent the money of this month. Undoing must not wait for that. */
+export function waitsForMoney(tx: StateReader, { id, undoing }: TaskRecord, at: number): boolean {
+  const space = spaceOf(id);
+  const most = space === "" || undoing !== undefined ? undefined : tx.space(space)?.limits.usdPerMonth;
+  return most !== undefined && isSpent(spaceAt(tx, space, at).month.usd, most);
+}
+
+/** Ten calls of 0.10 dollars add up to a little less than 1. */
+const isSpent = (usd: number, most: number): boolean => usd >= most * (1 - 1e-12);
 
 export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {
   app.tx.put(keys.space(space), { ...spaceAt(app.tx, space, app.at), limits });
+  app.emit({ kind: "limits" });
   return ok;
 }
 

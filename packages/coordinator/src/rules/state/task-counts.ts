@@ -1,8 +1,9 @@
 /** How many tasks there are, in the cluster and in each space. */
-import { END_STATUSES, type EndStatus, type TaskStatus } from "@triad/protocol";
+import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { TaskRecord } from "./records.ts";
+import { addToShare } from "./shares.ts";
 import { countInSpace } from "./spaces.ts";
 
 /** Counts a task that is opened or opened again (1), with its record before that, or one that has ended (−1), with its record after that. */
@@ -12,14 +13,17 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
   const meta = tx.meta();
   if (task.scores !== undefined) {
     tx.put(keys.meta, { ...meta, scorings: (meta.scorings ?? 0) + change });
+    addToShare(tx, spaceOf(task.id), { scorings: change });
     return;
   }
+  const bytes = change * (tx.input(task.id)?.bytes ?? 0);
   tx.put(keys.meta, {
     ...meta,
     running: meta.running + change,
-    openBytes: meta.openBytes + change * (tx.input(task.id)?.bytes ?? 0),
+    openBytes: meta.openBytes + bytes,
     ended: isEnd(status) ? { ...meta.ended, [status]: meta.ended[status] - change } : meta.ended,
   });
+  addToShare(tx, spaceOf(task.id), { open: change, bytes });
   countInSpace(app, task, change);
 }
 

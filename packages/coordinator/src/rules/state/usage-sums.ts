@@ -2,12 +2,13 @@
  * Sums steps, errors and costs by day, space, agent and model. The sums outlive the tasks. A model call counts when its result is recorded, so those of
  * failed and cancelled tasks count too, and none counts twice. Above TALLIES_KEPT, the oldest sums are removed.
  */
-import { type EffectDone, effectKind, limits, modelName, type StepFinished, spaceOf, type UsageSums } from "@triad/protocol";
+import { type CallPaid, type EffectDone, effectKind, limits, modelName, type StepFinished, spaceOf, type UsageSums } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { journalOf } from "./journal.ts";
 import { keys } from "./keys.ts";
 import type { EffectRecord, Member } from "./records.ts";
 import type { UsageCountRecord, UsageRecord } from "./report-records.ts";
+import { chargeSpace } from "./spaces.ts";
 import type { Transaction } from "./transaction.ts";
 
 export const DAY_MS = 86_400_000;
@@ -52,10 +53,22 @@ export function addUsageOfCall(
   addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
 }
 
-function addUsage({ tx, at, rehearsal }: Application, task: string, member: Member, model: string, sums: UsageSums): void {
+export function addUsageOfUnrecorded(
+  app: Application,
+  member: Pick<Member, "agent">,
+  model: string,
+  { task, usage, effect }: CallPaid,
+): void {
+  const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: effect === undefined ? 1 : 0 };
+  addUsage(app, task, member, model.slice(0, MODEL_LENGTH).toWellFormed(), sums);
+}
+
+function addUsage(app: Application, task: string, member: Pick<Member, "agent">, model: string, sums: UsageSums): void {
+  const { tx, at, rehearsal } = app;
   if (rehearsal) return;
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
+  chargeSpace(app, space, sums.costUsd);
   const agent = member.agent ?? "";
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;

@@ -43,7 +43,11 @@ export const spaceView = z
     space: z.string(),
     limits: z.object(spaceLimitsSchema.shape),
     tasks: whole.describe("Unfinished tasks now."),
-    usdThisMonth: z.number().describe("Cost of the tasks that have ended in this calendar month (UTC)."),
+    usdThisMonth: z.number().describe("Cost of its calls of models in this calendar month (UTC)."),
+    waiting: optional(whole).describe("How many of `tasks` wait for a person. They don't count against its limit."),
+    steps: optional(whole).describe("Steps that run now."),
+    queued: optional(whole).describe("Tasks whose next step waits for a place, or for a limit of the space."),
+    queuedSince: optional(time).describe("Since when the first of them waits."),
   })
   .meta({ id: "Space" });
 

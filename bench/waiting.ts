@@ -1,0 +1,119 @@
+/**
+ * Measures what tasks cost that wait for a person: `scripts/triad bench waiting [COUNT…]`. It submits them to `triad dev`, all in one space. At each count it
+ * reads the memory, ends the process with SIGKILL, starts it again, and times what people do then. Linux only.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { Agent, request } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { TriadClient } from "@triad/client";
+import { urlOf } from "./path/one-process.ts";
+import { describeMachine } from "./shared/machine.ts";
+import { ownRssMib } from "./shared/processes.ts";
+
+const ROOT = join(import.meta.dirname, "..");
+const COUNTS: readonly number[] = [0, 100_000, 1_000_000];
+const SENDERS = 256;
+/** Tasks that are submitted before the sender waits for their questions. */
+const SLICE = 5_000;
+/** The garbage collector gives memory back when the process is idle. */
+const SETTLE_MS = 20_000;
+
+interface Dev {
+  readonly child: ChildProcess;
+  readonly url: string;
+  readonly client: TriadClient;
+}
+
+async function start(folder: string): Promise<Dev> {
+  const args = ["dev", join(ROOT, "bench", "teams", "survey.ts"), "--data-dir", folder];
+  const child = spawn(process.execPath, [join(ROOT, "packages", "cli", "src", "main.ts"), ...args], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  process.once("exit", () => child.kill("SIGKILL"));
+  const url = await urlOf(child.stdout);
+  child.stdout.resume();
+  return { child, url, client: await TriadClient.connect({ url }) };
+}
+
+async function kill({ child }: Dev): Promise<void> {
+  if (child.kill("SIGKILL")) await once(child, "exit");
+}
+
+/** Without the client, which would take as much processor time as the server. */
+function submit(url: string, agent: Agent, n: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const sent = request(`${url}/v1/tasks`, { method: "POST", agent, headers: { "content-type": "application/json" } }, (response) => {
+      response.resume();
+      if (response.statusCode === 202) resolve();
+      else reject(new Error(`task ${n} was answered with ${response.statusCode}`));
+    });
+    sent.on("error", reject).end(JSON.stringify({ to: "asker", input: `order ${n}`, conversation: `order-${n}@acme` }));
+  });
+}
+
+async function fill({ url, client }: Dev, from: number, to: number): Promise<void> {
+  const agent = new Agent({ keepAlive: true });
+  for (let n = from; n < to; ) {
+    const end = Math.min(to, n + SLICE);
+    await Promise.all(
+      Array.from({ length: SENDERS }, async () => {
+        while (n < end) await submit(url, agent, n++);
+      }),
+    );
+    while (((await client.spaces())[0]?.waiting ?? 0) < end) await sleep(50);
+    process.stderr.write(`${end} tasks wait\r`);
+  }
+  agent.destroy();
+}
+
+async function timed(work: () => Promise<unknown>): Promise<string> {
+  const startedMs = performance.now();
+  await work();
+  return `${((performance.now() - startedMs) / 1_000).toFixed(2)} s`;
+}
+
+function diskMib(folder: string): number {
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.includes("state"));
+  return files.reduce((sum, name) => sum + statSync(join(folder, name)).blocks * 512, 0) / 2 ** 20;
+}
+
+const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : COUNTS;
+if (!counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0))) {
+  process.stderr.write(`bench waiting [COUNT…]: the numbers of waiting tasks, in rising order (default ${COUNTS.join(" ")})\n`);
+  process.exit(2);
+}
+const row = (cells: readonly (string | number)[]): unknown => process.stdout.write(`| ${cells.join(" | ")} |\n`);
+const folder = mkdtempSync(join(tmpdir(), "triad bench "));
+let dev = await start(folder);
+const memory = (): string => `${Math.round(ownRssMib(dev.child.pid ?? 0))} MiB`;
+const chat = async (): Promise<unknown> => (await dev.client.submit({ to: "clerk", input: "Hello" })).ended();
+const read = (path: string) => async (): Promise<void> => {
+  const response = await fetch(`${dev.url}/v1/${path}`);
+  if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
+  await response.json();
+};
+try {
+  process.stdout.write(`${JSON.stringify(describeMachine())}\n`);
+  row(["waiting", "memory after the load", "start", "memory then", "disk", "chat", "tasks", "questions", "again", "memory then"]);
+  for (const [i, count] of counts.entries()) {
+    await fill(dev, counts[i - 1] ?? 0, count);
+    const loaded = memory();
+    await kill(dev);
+    const restart = await timed(async () => {
+      dev = await start(folder);
+      await chat();
+    });
+    await sleep(SETTLE_MS);
+    const idle = [memory(), `${Math.round(diskMib(folder))} MiB`];
+    const times: string[] = [];
+    for (const work of [chat, read("tasks"), read("questions"), read("questions")]) times.push(await timed(work));
+    row([count, loaded, restart, ...idle, ...times, memory()]);
+  }
+} finally {
+  await kill(dev);
+  rmSync(folder, { recursive: true, force: true });
+}

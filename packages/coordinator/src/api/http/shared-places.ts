@@ -1,0 +1,25 @@
+/** Places of one coordinator that all spaces share, such as for open streams. */
+import { hasShare } from "@triad/protocol";
+import { addTo } from "../../leader/live/step-counts.ts";
+
+export class SharedPlaces {
+  private readonly limit: number;
+  private readonly bySpace = new Map<string, number>();
+  private all = 0;
+
+  constructor(limit: number) {
+    this.limit = limit;
+  }
+
+  /** Returns a function that frees the place, or undefined if the space has its share already. */
+  take(space: string): (() => void) | undefined {
+    if (!hasShare(this.bySpace.get(space) ?? 0, this.all, this.limit)) return undefined;
+    this.count(space, 1);
+    return () => this.count(space, -1);
+  }
+
+  private count(space: string, by: 1 | -1): void {
+    this.all += by;
+    addTo(this.bySpace, space, by);
+  }
+}

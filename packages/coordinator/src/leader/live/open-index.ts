@@ -1,0 +1,54 @@
+/** Lists all unfinished tasks but scores by space, with little of each. There may be millions, because most may only wait. */
+import { spaceOf } from "@triad/protocol";
+import type { ListedQuestion, Rest } from "../../rules/state/rest-records.ts";
+
+export interface OpenTask {
+  readonly id: string;
+  readonly openedAt: number;
+  /** It has a question for a person. */
+  readonly isAsking: boolean;
+  /** Of a resting task. See `Rest`. */
+  readonly dueAt: number | null;
+  readonly questions: readonly ListedQuestion[] | undefined;
+}
+
+export function restingTask(id: string, openedAt: number, { dueAt, questions }: Rest): OpenTask {
+  return { id, openedAt, isAsking: questions.length > 0, dueAt, questions: questions.length > 0 ? questions : undefined };
+}
+
+export class OpenIndex {
+  private readonly spaces = new Map<string, Map<string, OpenTask>>();
+  size = 0;
+  asking = 0;
+
+  clear(): void {
+    this.spaces.clear();
+    this.size = 0;
+    this.asking = 0;
+  }
+
+  get(id: string): OpenTask | undefined {
+    return this.spaces.get(spaceOf(id))?.get(id);
+  }
+
+  /** @param task undefined if it has ended */
+  set(id: string, task: OpenTask | undefined): void {
+    const space = spaceOf(id);
+    const own = this.spaces.get(space) ?? new Map<string, OpenTask>();
+    const before = own.get(id);
+    this.size += Number(task !== undefined) - Number(before !== undefined);
+    this.asking += Number(task?.isAsking === true) - Number(before?.isAsking === true);
+    if (task === undefined) own.delete(id);
+    else own.set(id, task);
+    if (own.size === 0) this.spaces.delete(space);
+    else this.spaces.set(space, own);
+  }
+
+  /** A copy, so that it may be read in slices while tasks come and go. @param space empty for the whole cluster */
+  of(space: string): readonly OpenTask[] {
+    const found: OpenTask[] = [];
+    for (const tasks of space === "" ? this.spaces.values() : [this.spaces.get(space)])
+      for (const task of tasks?.values() ?? []) found.push(task);
+    return found;
+  }
+}

@@ -1,0 +1,39 @@
+/** Counts steps or tasks by agent, by the spaces at an agent, and by the users of such a space. */
+import type { Party } from "./turns.ts";
+
+export class PartyCounts {
+  count = 0;
+  private parts: Map<string, PartyCounts> | undefined;
+
+  add(agent: string, { space, user }: Party, by: 1 | -1): void {
+    this.addAlong([agent, space, user], 0, by);
+  }
+
+  /** The counts of an agent, of one of its spaces, or of a user there: `of(agent).of(space).of(user)`. */
+  of(name: string): PartyCounts {
+    return this.parts?.get(name) ?? NONE;
+  }
+
+  /** How many of the next level have anything, except for this one. */
+  others(name: string): number {
+    return (this.parts?.size ?? 0) - (this.parts?.has(name) === true ? 1 : 0);
+  }
+
+  clear(): void {
+    this.count = 0;
+    this.parts = undefined;
+  }
+
+  private addAlong(path: readonly string[], depth: number, by: number): void {
+    this.count += by;
+    const name = path[depth];
+    if (name === undefined) return;
+    this.parts ??= new Map();
+    const part = this.parts.get(name) ?? new PartyCounts();
+    part.addAlong(path, depth + 1, by);
+    if (part.count > 0) this.parts.set(name, part);
+    else this.parts.delete(name);
+  }
+}
+
+const NONE: PartyCounts = new PartyCounts();

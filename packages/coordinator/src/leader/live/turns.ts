@@ -1,0 +1,98 @@
+/**
+ * A queue in which spaces take turns, and so do the users within a space. The items of one user keep their order.
+ * Work without a space is like that of one more space, and work without a user like that of one more user.
+ */
+import { spaceOf } from "@triad/protocol";
+
+/** Whose work something is. "" stands for no space, and for no user. */
+export interface Party {
+  readonly space: string;
+  readonly user: string;
+}
+
+export const NOBODY: Party = { space: "", user: "" };
+
+export function partyOf({ id, user = "" }: { readonly id: string; readonly user?: string | undefined }): Party {
+  return { space: spaceOf(id), user };
+}
+
+/** The places that each party has now. Whoever has the fewest comes first, so slow steps earn no larger share than quick ones. */
+export interface Holdings {
+  /** Infinity: the space may not have another place. */
+  ofSpace(space: string): number;
+  ofUser(party: Party): number;
+}
+
+const EQUAL: Holdings = { ofSpace: () => 0, ofUser: () => 0 };
+
+/** So that a choice takes the same time with any number of parties. The others move up in the rotation. */
+const COMPARED_MAX = 16;
+
+/** Of the first few, the earliest one that has the least. Those with Infinity are passed over. */
+function least(names: Iterable<string>, held: (name: string) => number): string | undefined {
+  let best: string | undefined;
+  let fewest = Number.POSITIVE_INFINITY;
+  let compared = 0;
+  for (const name of names) {
+    const places = held(name);
+    if (places < fewest) [best, fewest] = [name, places];
+    if (places === 0 || (Number.isFinite(places) && ++compared >= COMPARED_MAX)) break;
+  }
+  return best;
+}
+
+export function moveToEnd<V>(map: Map<string, V>, key: string): void {
+  const value = map.get(key);
+  if (value === undefined || map.size === 1) return;
+  map.delete(key);
+  map.set(key, value);
+}
+
+export class Turns {
+  private readonly spaces = new Map<string, Map<string, Set<string>>>();
+  private readonly parties = new Map<string, Party>();
+
+  get size(): number {
+    return this.parties.size;
+  }
+
+  partyOf(item: string): Party | undefined {
+    return this.parties.get(item);
+  }
+
+  /** An item that is there already keeps its position. */
+  add(item: string, party: Party): void {
+    if (this.parties.has(item)) return;
+    this.parties.set(item, party);
+    const users = this.spaces.get(party.space) ?? new Map<string, Set<string>>();
+    this.spaces.set(party.space, users.set(party.user, (users.get(party.user) ?? new Set<string>()).add(item)));
+  }
+
+  delete(item: string): void {
+    const party = this.parties.get(item);
+    const users = party && this.spaces.get(party.space);
+    if (party === undefined || users === undefined) return;
+    this.parties.delete(item);
+    const items = users.get(party.user);
+    items?.delete(item);
+    if (items?.size === 0) users.delete(party.user);
+    if (users.size === 0) this.spaces.delete(party.space);
+  }
+
+  /** The party has had its turn. */
+  served({ space, user }: Party): void {
+    const users = this.spaces.get(space);
+    if (users !== undefined) moveToEnd(users, user);
+    moveToEnd(this.spaces, space);
+  }
+
+  /** The item whose turn it is. It stays in the queue. */
+  next(holdings: Holdings = EQUAL): { readonly item: string; readonly party: Party } | undefined {
+    const space = least(this.spaces.keys(), (name) => holdings.ofSpace(name));
+    const users = space === undefined ? undefined : this.spaces.get(space);
+    if (space === undefined || users === undefined) return undefined;
+    const user = least(users.keys(), (name) => holdings.ofUser({ space, user: name })) ?? "";
+    const [item] = users.get(user) ?? [];
+    return item === undefined ? undefined : { item, party: { space, user } };
+  }
+}

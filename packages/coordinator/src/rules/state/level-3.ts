@@ -1,0 +1,26 @@
+/** What changes in the records when a cluster reaches level 3. Level 2 has at most 65,536 open tasks. */
+import { spaceOf } from "@triad/protocol";
+import { keys } from "./keys.ts";
+import type { TaskRecord } from "./records.ts";
+import { settleRest } from "./resting.ts";
+import { addToShare } from "./shares.ts";
+import { chargeSpace } from "./spaces.ts";
+import type { Transaction } from "./transaction.ts";
+import { paidInStep } from "./usage.ts";
+
+export function raiseToLevel3(tx: Transaction): void {
+  const { at } = tx.meta();
+  // Listing the earlier ends too would stop a large cluster for seconds.
+  tx.put(keys.spaceEndsFrom, { at, id: "" });
+  const open = [...tx.list(keys.opens).keys()].flatMap((key) => tx.task(key.slice(keys.opens.length)) ?? []);
+  for (const task of open) {
+    addToShare(tx, spaceOf(task.id), { open: 1, bytes: tx.input(task.id)?.bytes ?? 0 });
+    // Level 2 would have charged this at the task's end.
+    chargeSpace({ tx, at }, spaceOf(task.id), spentSoFar(tx, task));
+  }
+  for (const { id } of open) settleRest(tx, id);
+}
+
+function spentSoFar(tx: Transaction, { id, usage, step }: TaskRecord): number {
+  return (usage?.costUsd ?? 0) + (step === null ? 0 : (paidInStep(tx, id, step)?.costUsd ?? 0));
+}

@@ -1,0 +1,39 @@
+/** Record types for tasks that only wait, and for what the tasks of a space take of the cluster. From level 3 on. */
+
+/** An open question without its texts. */
+export interface ListedQuestion {
+  readonly step: number;
+  readonly member: number;
+  readonly n: number;
+  readonly agent: string;
+  readonly askedAt: number;
+  /** The end of its own time, or the deadline of its task. */
+  readonly dueAt: number | null;
+}
+
+/** Why a task does nothing. */
+export interface Rest {
+  /** It waits for a person, or a task that it has called does. Otherwise it waits for a time. */
+  readonly isForPerson: boolean;
+  /** The log time at which something happens by itself: its start, its deadline, or the end of a sleep or a question. */
+  readonly dueAt: number | null;
+  /** Its own. With these, the list of all questions needs no other record. */
+  readonly questions: readonly ListedQuestion[];
+}
+
+/** All that a coordinator keeps in memory of such a task. */
+export interface RestRecord extends Rest {
+  readonly openedAt: number;
+}
+
+export interface ShareRecord {
+  /** Unfinished tasks, also those that agents have called. */
+  readonly open: number;
+  readonly resting: number;
+  /** The inputs of those that don't rest. */
+  readonly bytes: number;
+  /** Resting tasks that were opened from outside, and wait for a person. */
+  readonly forPeople: number;
+  /** Tasks that compute scores. They are in none of the other numbers. */
+  readonly scorings: number;
+}
