@@ -5,9 +5,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
-import { Agent, request } from "node:http";
+import { Agent, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
@@ -17,6 +18,7 @@ import { ownRssMib } from "./shared/processes.ts";
 const ROOT = join(import.meta.dirname, "..");
 const COUNTS: readonly number[] = [0, 100_000, 1_000_000];
 const SENDERS = 256;
+const TRIES_MAX = 10;
 /** Tasks that are submitted before the sender waits for their questions. */
 const SLICE = 5_000;
 /** The garbage collector gives memory back when the process is idle. */
@@ -44,15 +46,19 @@ async function kill({ child }: Dev): Promise<void> {
 }
 
 /** Without the client, which would take as much processor time as the server. */
-function submit(url: string, agent: Agent, n: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const sent = request(`${url}/v1/tasks`, { method: "POST", agent, headers: { "content-type": "application/json" } }, (response) => {
-      response.resume();
-      if (response.statusCode === 202) resolve();
-      else reject(new Error(`task ${n} was answered with ${response.statusCode}`));
-    });
-    sent.on("error", reject).end(JSON.stringify({ to: "asker", input: `order ${n}`, conversation: `order-${n}@acme` }));
-  });
+async function submit(url: string, agent: Agent, n: number): Promise<void> {
+  const headers = { "content-type": "application/json", "idempotency-key": `order-${n}` };
+  const body = JSON.stringify({ to: "asker", input: `order ${n}`, conversation: `order-${n}@acme` });
+  for (let tries = 1; ; tries++) {
+    const [response] = (await once(request(`${url}/v1/tasks`, { method: "POST", agent, headers }).end(body), "response")) as [
+      IncomingMessage,
+    ];
+    const answer = await text(response);
+    if ((response.statusCode ?? 500) < 300) return;
+    // On a busy machine, a request may time out.
+    if (response.statusCode !== 503 || tries >= TRIES_MAX) throw new Error(`task ${n}: ${answer}`);
+    process.stderr.write(`task ${n} is sent again: ${answer}\n`);
+  }
 }
 
 async function fill({ url, client }: Dev, from: number, to: number): Promise<void> {

@@ -1,4 +1,5 @@
 /** A webhook that nobody accepts is sent again after a restart, with the same id. */
+import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -9,13 +10,19 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
 
 const TEAM = `import { defineTeam } from "@triad/agent-worker";
-const step = async (turn) => turn.finish({ output: "heard " + (await turn.ask("Which colour?")) });
+const step = async (turn) => {
+  const colour = await turn.ask("Which colour?");
+  if (turn.input === "wall" && turn.attempt === 1) throw new Error("no paint");
+  return turn.finish({ output: turn.input === "wall" ? "漆".repeat(30_000) : "heard " + colour });
+};
 const guardrails = [(turn) => (turn.input === "graffiti" ? "No." : undefined)];
-export default defineTeam({ name: "t", guardrails, agents: [{ name: "painter", prompt: { template: "x", version: 1 }, step }] });
+export default defineTeam({ name: "t", guardrails, agents: [{ name: "painter", prompt: { template: "x", version: 1 }, retry: { attempts: 1 }, step }] });
 `;
 
 interface Hook {
   readonly id: string;
+  readonly path: string | undefined;
+  readonly isSignedBy: (secret: string) => boolean;
   readonly body: { readonly type: string; readonly data: { readonly output?: string; readonly refusal?: string } };
 }
 
@@ -23,7 +30,14 @@ const hooks: Hook[] = [];
 let status = 500;
 const receiver = createServer((request, response) => {
   void text(request).then((body) => {
-    hooks.push({ id: String(request.headers["webhook-id"]), body: JSON.parse(body) });
+    const { "webhook-id": id, "webhook-timestamp": seconds, "webhook-signature": signatures } = request.headers;
+    const isSignedBy = (secret: string): boolean => {
+      const signature = createHmac("sha256", Buffer.from(secret.slice("whsec_".length), "base64")).update(`${id}.${seconds}.${body}`);
+      return String(signatures)
+        .split(" ")
+        .includes(`v1,${signature.digest("base64")}`);
+    };
+    hooks.push({ id: String(id), path: request.url, isSignedBy, body: JSON.parse(body) });
     response.writeHead(request.headers.authorization === `Basic ${btoa("hook:p@ss")}` ? status : 401).end();
   });
 });
@@ -69,4 +83,44 @@ it("a question and an end are told until they are accepted, also after a restart
   const count = hooks.length;
   await new Promise((resolve) => setTimeout(resolve, 600));
   expect(hooks).toHaveLength(count);
+});
+
+it("a space gets its own webhooks with its own secret, and each says what was then", async () => {
+  const cluster = String(process.env["TRIAD_WEBHOOK_SECRET"]);
+  const url = String(process.env["TRIAD_WEBHOOKS"]).replace("/hooks", "/acme");
+  delete process.env["TRIAD_WEBHOOKS"];
+  await using triad = await startTriad({ team: join(folder, "team.ts"), folder: join(folder, "spaces") });
+  const { client } = triad;
+  await expect(client.setSpaceWebhook("acme", { url: "file:///etc/passwd" })).rejects.toMatchObject({ code: "TRIAD_BAD_REQUEST" });
+  const first = await client.setSpaceWebhook("acme", { url });
+  const second = await client.setSpaceWebhook("acme", { url });
+  expect(JSON.stringify([second.url, await client.spaces()])).not.toMatch(/hook:|whsec/);
+  status = 500;
+  await triad.submit({ input: "door", conversation: "c@globex" });
+  const { id } = await triad.submit({ input: "wall", conversation: "c@acme" });
+  const reached = (wanted: string) => eventually(wanted, async () => (await client.task(id)).status === wanted);
+  await reached("waiting");
+  await client.answer(id, "red");
+  await reached("failed");
+  await client.retry(id);
+  await reached("completed");
+  const metrics = async (): Promise<string> => (await fetch(`${triad.url}/metrics`)).text();
+  await eventually("all are refused", async () => (await metrics()).includes("triad_webhooks_pending 3"));
+  await eventually("that is counted", async () => /triad_webhooks_total\{outcome="refused"\} [3-9]/.test(await metrics()));
+  hooks.length = 0;
+  status = 204;
+  await eventually("all are accepted", async () => (await metrics()).includes("triad_webhooks_pending 0"));
+  const told = Object.fromEntries(hooks.map(({ body }) => [body.type, body.data]));
+  expect(told).toMatchObject({
+    "task.waiting": { space: "acme", status: "waiting", waitingFor: [{ question: "Which colour?" }] },
+    "task.failed": { status: "failed", error: { message: "no paint" } },
+    "task.completed": { status: "completed", output: "漆".repeat(21_845) },
+  });
+  expect(told["task.failed"]).not.toHaveProperty("output");
+  for (const { id: told, path, isSignedBy } of hooks)
+    expect([told.startsWith(id), path, [second.secret, first.secret, cluster].map(isSignedBy)]).toEqual([
+      true,
+      "/acme",
+      [true, true, false],
+    ]);
 });

@@ -32,6 +32,13 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
     .option("--tasks-per-minute <n>", "new tasks a minute")
     .option("--usd-per-month <usd>", "cost in a calendar month, by the prices that agents declare")
     .action(async (name: string, options) => done(await (await load()).runSpacesLimit(name, options)));
+  client(spaces.command("webhook").description("give a space its own address for webhooks, and print its new secret once"))
+    .argument("<name>", "space")
+    .argument("[address]", "an http:// or https:// address")
+    .option("--remove", "remove its address instead")
+    .action(async (name: string, address: string | undefined, options) =>
+      done(await (await load()).runSpacesWebhook(name, address, options)),
+    );
   client(program.command("audit").description("list who did what, without texts, the newest first"))
     .option("--all", "everything of the last year, not only the newest 200")
     .action(async (options) => done(await (await load()).runAudit(options)));

@@ -67,6 +67,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "keys revoke": ["triad keys revoke web@acme"],
   spaces: ["triad spaces list", "triad spaces limit acme --tasks 50 --usd-per-month 200"],
   "spaces list": ["triad spaces list", "triad spaces list --json"],
+  "spaces webhook": ["triad spaces webhook acme https://acme.example/hook", "triad spaces webhook acme --remove"],
   "spaces limit": ["triad spaces limit acme --tasks 50 --tasks-per-minute 600 --usd-per-month 200"],
   data: ["triad data export --user ada", "triad data delete --user ada"],
   "data export": ["triad data export --user ada", "triad data export --conversation chat-7"],

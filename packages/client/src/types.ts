@@ -51,6 +51,8 @@ export type {
   ScoreView,
   SkillView,
   SpaceView,
+  SpaceWebhookRequest,
+  SpaceWebhookView,
   StepDetailView,
   StepView,
   TaskChange,

@@ -120,6 +120,23 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
   return EXIT.done;
 }
 
+/** The secret alone goes to stdout, so that scripts can store it. */
+export async function runSpacesWebhook(
+  name: string,
+  url: string | undefined,
+  flags: Flags & { readonly remove?: boolean },
+): Promise<number> {
+  if ((url === undefined) !== (flags.remove === true)) throw new TriadError("TRIAD_USAGE", "give either an address or --remove");
+  const client = await connectCluster(flags);
+  const set = await (url === undefined ? client.removeSpaceWebhook(name) : client.setSpaceWebhook(name, { url }));
+  if (flags.json === true) json(set);
+  else if ("secret" in set) {
+    note(`The webhooks of ${name} go to ${set.url}. Their secret can't be shown again:`);
+    data(set.secret);
+  } else data(`${name} has no address of its own`);
+  return EXIT.done;
+}
+
 const DEEDS: Readonly<Record<string, string>> = {
   RegisterTeam: "deployed a version",
   SetVariant: "stopped or started a variant of",
@@ -133,6 +150,7 @@ const DEEDS: Readonly<Record<string, string>> = {
   AddKey: "made a key",
   RemoveKey: "revoked a key",
   LimitSpace: "limited a space",
+  SetSpaceWebhook: "changed the webhook of a space",
   ForgetConversation: "deleted a conversation",
   NoteBackup: "downloaded a backup",
 };

@@ -1,24 +1,38 @@
-/** Starts the webhooks if addresses are set, or if the log still has messages for addresses that are not set any more. Their code is loaded only then. */
+/** Starts the webhooks once there is an address, or if the log still has messages for addresses that are not set any more. Their code is loaded only then. */
 import { TriadError } from "@triad/protocol";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
 import type { Replica } from "../leader/replica.ts";
+import { keys } from "../rules/state/keys.ts";
 import { sha256 } from "../sha256.ts";
 import type { Parts } from "./parts.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export async function startWebhooks(
-  { store, clock, log }: Parts,
+  { store, clock, log, metrics, onFatal }: Parts,
   replica: Replica,
   api: { readonly reads: Reads; readonly commands: Commands },
   { TRIAD_WEBHOOKS: addresses = "", TRIAD_WEBHOOK_SECRET: secret = "" }: Environment,
 ): Promise<() => void> {
   const urls = addresses.split(",").flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
-  if (urls.length === 0 && store.outbox() === undefined) return () => undefined;
-  const { Webhooks } = await import("../protocols/webhooks/webhooks.ts");
-  const webhooks = new Webhooks({ ...api, replica, clock, sha256, log, state: store.history }, { urls, secret });
-  return () => webhooks.stop();
+  const isNeeded = (): boolean => urls.length > 0 || store.outbox() !== undefined || store.history.first(keys.webhooks, 1).size > 0;
+  let isStopped = false;
+  let stop = replica.onApplied(({ events, restored }) => {
+    if ((restored === true || events.some(({ kind }) => kind === "webhook")) && isNeeded()) start().catch(onFatal);
+  });
+  async function start(): Promise<void> {
+    stop();
+    const { Webhooks } = await import("../protocols/webhooks/webhooks.ts");
+    if (isStopped) return;
+    const webhooks = new Webhooks({ ...api, replica, clock, sha256, log, metrics, state: store.history }, { urls, secret });
+    stop = () => webhooks.stop();
+  }
+  if (isNeeded()) await start();
+  return () => {
+    isStopped = true;
+    stop();
+  };
 }
 
 function addressOf(word: string): string {

@@ -1,8 +1,9 @@
 /** The parts of webhooks: which messages the log keeps, in which order an address gets them, and how they are signed. */
+import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
 import { keyOf, signedHeaders } from "../../src/protocols/webhooks/signature.ts";
-import { finished, openTask, pick, ready } from "../state/memory-state.ts";
+import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
 
 describe("the outbox", () => {
   it("are kept while an address needs them, and only if there is one", () => {
@@ -32,30 +33,80 @@ describe("the outbox", () => {
   });
 });
 
+describe("the outbox of a space", () => {
+  const webhook = { url: "http://acme.example/", secret: "one" };
+  const failed = (state: MemoryState, task: string): unknown => {
+    state.one(openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }), 2_000);
+    return state.one({ type: "EndTask", task, status: "failed", error: { code: "TRIAD_STEP_FAILED", message: "no" }, assign: [] }, 2_000);
+  };
+
+  it("has only its own messages, for the cluster's addresses and its own", () => {
+    const state = ready();
+    state.one({ type: "SetSpaceWebhook", space: "acme", webhook }, 1_000);
+    for (const task of ["t1@acme", "t1@globex"]) failed(state, task);
+    state.one({ type: "SetNoticeAddresses", addresses: ["all"] }, 2_000);
+    for (const task of ["t2@acme", "t2@globex"]) failed(state, task);
+    expect(["acme", "globex"].map((space) => state.outbox(space))).toEqual([
+      { first: 1, next: 3, addresses: { own: 1, all: 2 } },
+      { first: 1, next: 2, addresses: { all: 1 } },
+    ]);
+    state.one({ type: "NoticesSent", space: "globex", address: "all", next: 2 }, 3_000);
+    state.one({ type: "SetSpaceWebhook", space: "acme" }, 3_000);
+    expect([...state.list("notice/").values()]).toMatchObject([{ task: "t2@acme" }]);
+    expect([...state.list("told/").values()]).toMatchObject([{ task: { id: "t2@acme", status: "failed" } }]);
+  });
+
+  it("keeps no copy of a task that was deleted", () => {
+    const state = ready();
+    state.one({ type: "SetSpaceWebhook", space: "acme", webhook }, 1_000);
+    failed(state, "t@acme");
+    state.apply([{ type: "ForgetConversation", conversation: "c-t@acme" }, { type: "Tick" }], limits.RETENTION_MS_DEFAULT);
+    expect([state.task("t@acme"), state.list("told/").size]).toEqual([undefined, 0]);
+  });
+});
+
 describe("an address", () => {
-  it("gets later messages although one is refused, and that one again after a pause", async () => {
-    let nowMs = 0;
+  function address(end: number, answer: (n: number, tries: readonly number[]) => true | number) {
     const tries: number[] = [];
-    const queue = new AddressQueue({ monotonicMs: () => nowMs }, 1, async (n) => {
-      tries.push(n);
-      return n !== 2 || tries.filter((one) => one === 2).length === 3;
-    });
-    const pass = async (): Promise<void> => {
-      queue.pass(1, 5);
+    const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
+    const deliver = async (n: number): Promise<true | number> => (tries.push(n) > 0 ? answer(n, tries) : 0);
+    const queue = new AddressQueue(1, { clock, deliver, take: () => () => undefined, random: () => 0 });
+    const pass = async (nowMs: number, first = 1, last = end): Promise<void> => {
+      clock.nowMs = nowMs;
+      queue.pass(first, last);
       await new Promise(setImmediate);
     };
-    await pass();
+    return { tries, queue, pass };
+  }
+
+  it("gets later messages although one is refused, and that one again after a pause", async () => {
+    const { tries, queue, pass } = address(5, (n, all) => n !== 2 || all.filter((one) => one === 2).length === 3 || 0);
+    await pass(0);
     expect([tries, queue.position]).toEqual([[1, 2, 3, 4], 2]);
-    await pass();
-    expect(tries).toHaveLength(4);
-    nowMs = 2_000;
-    await pass();
-    nowMs = 5_999;
-    await pass();
+    for (const nowMs of [0, 2_000, 5_999]) await pass(nowMs);
     expect(tries).toEqual([1, 2, 3, 4, 2]);
-    nowMs = 6_000;
-    await pass();
+    await pass(6_000);
     expect([tries.length, queue.position]).toEqual([6, 5]);
+  });
+
+  it("gets a new message at once, however many it has refused", async () => {
+    const { tries, queue, pass } = address(5_001, (n) => n > 5_000 || 0);
+    await pass(0);
+    await pass(3_000, 1, 5_002);
+    expect(tries.slice(5_000, 5_002)).toContain(5_001);
+    // An address that is down is not asked as fast as it refuses.
+    expect(tries.length).toBeLessThan(5_010);
+    await pass(3_000, 4_001, 5_002);
+    expect([queue.position, queue.size]).toEqual([4_001, 1_000]);
+  });
+
+  it("gets nothing for as long as it asks", async () => {
+    const { tries, pass } = address(2, (_, all) => all.length > 1 || 600_000);
+    await pass(0);
+    await pass(599_999, 1, 3);
+    expect(tries).toEqual([1]);
+    await pass(600_000, 1, 3);
+    expect(tries).toEqual([1, 1, 2]);
   });
 });
 
@@ -64,7 +115,7 @@ describe("a signature", () => {
     const key = keyOf("whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3");
     if (key === undefined) throw new Error("not a key");
     // Signed with the package `standardwebhooks` 1.4.2.
-    expect(signedHeaders(key, "t-1@acme.3", 1_614_265_330_000, '{"type":"task.completed","text":"für Ada"}')).toEqual({
+    expect(signedHeaders([key], "t-1@acme.3", 1_614_265_330_000, '{"type":"task.completed","text":"für Ada"}')).toEqual({
       "webhook-id": "t-1@acme.3",
       "webhook-timestamp": "1614265330",
       "webhook-signature": "v1,ZpW1SDThCMQTNogycyRvDm5NTb4Nx6UanfEmWAfZsZs=",

@@ -70,6 +70,15 @@ export class Metrics {
   );
   readonly tasksRunning: Gauge = this.#gauge("triad_tasks_running", `Tasks that have been accepted and have not ended. ${FROM_LOG}`);
   readonly tasksWaiting: Gauge<"for">;
+  readonly webhooks: Counter<"outcome"> = this.#labelled(
+    "triad_webhooks_total",
+    "Tries of webhooks: `accepted`, `refused` with another status than 2xx, or `failed` without an answer. Only the leader sends.",
+    "outcome",
+  );
+  readonly webhooksPending: Gauge = this.#gauge(
+    "triad_webhooks_pending",
+    "Webhooks that are not accepted yet, of all addresses. 0 at followers.",
+  );
   /** A counter, not a gauge: a coordinator whose state differs stops within a heartbeat, possibly between two scrapes. */
   readonly stateDifferences: Counter = this.#counter(
     "triad_state_differences_total",
@@ -158,6 +167,7 @@ export class Metrics {
 
     this.#tasks = this.#labelled("triad_tasks_total", `Tasks that ended, by status. ${FROM_LOG}`, "status");
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
+    for (const outcome of ["accepted", "refused", "failed"]) this.webhooks.inc({ outcome }, 0);
     for (const refusal of REFUSALS) this.refusals.inc({ refusal }, 0);
     const rejected = this.#labelled(
       "triad_step_rejected_total",

@@ -1,37 +1,47 @@
 /**
- * Sends the messages of one address, several at a time, and repeats each until it is accepted.
+ * Sends the messages of one space to one address, several at a time, and repeats each until it is accepted.
  *
  * Q1: The log only knows up to where everything was accepted. After a change of the leader, some later messages are sent again, with the same ids.
- * Q2: An address that refuses one message still gets the others.
+ * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions take at most half of the requests.
  */
+import { TimerQueue } from "../../leader/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
 
-/** Requests at a time, and messages that are read ahead. */
+/** Requests at a time. */
 const SENDING_MAX = 8;
-const PENDING_MAX = 1_000;
+const REPEATING_MAX = 4;
 const PAUSE_MS_MIN = 2_000;
 const PAUSE_MS_MAX = 10 * 60_000;
+/** How much shorter a pause may be at random, so that what was refused together does not come again together. */
+const SPREAD = 0.25;
 
-export type Delivery = (n: number) => Promise<boolean>;
+/** Resolves with true if the message needs no further try. Otherwise with the milliseconds for which the address wants nothing, or 0. */
+export type Delivery = (n: number) => Promise<true | number>;
 
-interface Pending {
-  tries: number;
-  /** Monotonic time of the next try. */
-  at: number;
-  sending: boolean;
+export interface AddressPorts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly deliver: Delivery;
+  /** Takes one of the requests that all addresses share. Returns a function that frees it, or undefined if there is none. */
+  readonly take: () => (() => void) | undefined;
+  readonly random: () => number;
 }
 
 export class AddressQueue {
-  private readonly clock: Pick<Clock, "monotonicMs">;
-  /** Resolves with whether the message needs no further try. */
-  private readonly deliver: Delivery;
-  private readonly pending = new Map<number, Pending>();
+  private readonly ports: AddressPorts;
+  /** Number of a message that was tried and not accepted → its failed tries. */
+  private readonly pending = new Map<number, number>();
+  /** The `task` of a timer is the number of a message. */
+  private readonly repeats = new TimerQueue();
   private next: number;
+  private end = 0;
+  private sending = 0;
+  private repeating = 0;
+  private pausedUntilMs = 0;
+  private isClosed = false;
 
-  constructor(clock: Pick<Clock, "monotonicMs">, first: number, deliver: Delivery) {
-    this.clock = clock;
+  constructor(first: number, ports: AddressPorts) {
+    this.ports = ports;
     this.next = first;
-    this.deliver = deliver;
   }
 
   /** The first message that is not accepted yet. */
@@ -41,25 +51,59 @@ export class AddressQueue {
     return lowest;
   }
 
-  /** @param end the number after the last message @param first the oldest message that is kept */
+  /** Messages that are not accepted yet. */
+  get size(): number {
+    return this.pending.size + Math.max(0, this.end - this.next);
+  }
+
+  /** @param first the oldest message that is kept @param end the number after the last message */
   pass(first: number, end: number): void {
     this.next = Math.max(this.next, first);
-    while (this.next < end && this.pending.size < PENDING_MAX) this.pending.set(this.next++, { tries: 0, at: 0, sending: false });
-    const now = this.clock.monotonicMs();
-    let sending = [...this.pending.values()].filter((one) => one.sending).length;
-    for (const [n, one] of this.pending) {
-      if (sending >= SENDING_MAX) return;
-      if (one.sending || one.at > now) continue;
-      sending++;
-      void this.send(n, one);
+    this.end = end;
+    for (const n of this.pending.keys()) {
+      if (n >= first) break;
+      this.pending.delete(n);
+    }
+    this.sendMore(true);
+  }
+
+  close(): void {
+    this.isClosed = true;
+  }
+
+  /** @param mayRepeat false after a failure, so that an address that is down is not asked as fast as it refuses */
+  private sendMore(mayRepeat: boolean): void {
+    const nowMs = this.ports.clock.monotonicMs();
+    while (!this.isClosed && nowMs >= this.pausedUntilMs && this.sending < SENDING_MAX) {
+      const isNew = this.next < this.end;
+      const isDue = mayRepeat && this.repeating < REPEATING_MAX && (this.repeats.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
+      const free = isNew || isDue ? this.ports.take() : undefined;
+      if (free === undefined) return;
+      // One request is for repetitions even while new messages never end.
+      const isRepeated = !isNew || (isDue && this.repeating === 0);
+      const n = isRepeated ? Number(this.repeats.takeDue(nowMs, 1)[0]?.task) : this.next++;
+      if (!isRepeated) this.pending.set(n, 0);
+      if (this.pending.has(n)) void this.send(n, isRepeated ? 1 : 0, free);
+      else free();
     }
   }
 
-  private async send(n: number, one: Pending): Promise<void> {
-    one.sending = true;
-    const isDone = await this.deliver(n);
-    one.sending = false;
-    if (isDone) this.pending.delete(n);
-    else one.at = this.clock.monotonicMs() + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** one.tries++);
+  private async send(n: number, repeating: number, free: () => void): Promise<void> {
+    const { clock, deliver, random } = this.ports;
+    this.sending++;
+    this.repeating += repeating;
+    const outcome = await deliver(n);
+    this.sending--;
+    this.repeating -= repeating;
+    free();
+    const tries = this.pending.get(n);
+    if (outcome === true) this.pending.delete(n);
+    else if (tries !== undefined) {
+      const nowMs = clock.monotonicMs();
+      this.pending.set(n, tries + 1);
+      this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + outcome);
+      this.repeats.add({ at: nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** tries) * (1 - SPREAD * random()), task: String(n) });
+    }
+    this.sendMore(outcome === true);
   }
 }

@@ -10,8 +10,9 @@ export function keyOf(secret: string): Buffer | undefined {
   return key.length >= 16 && key.length <= 64 ? key : undefined;
 }
 
-export function signedHeaders(key: Buffer, id: string, atMs: number, body: string): Readonly<Record<string, string>> {
+/** With several keys, a receiver may know any of them. */
+export function signedHeaders(keys: readonly Buffer[], id: string, atMs: number, body: string): Readonly<Record<string, string>> {
   const seconds = Math.floor(atMs / 1_000);
-  const signature = createHmac("sha256", key).update(`${id}.${seconds}.${body}`).digest("base64");
-  return { "webhook-id": id, "webhook-timestamp": String(seconds), "webhook-signature": `v1,${signature}` };
+  const signatures = keys.map((key) => `v1,${createHmac("sha256", key).update(`${id}.${seconds}.${body}`).digest("base64")}`);
+  return { "webhook-id": id, "webhook-timestamp": String(seconds), "webhook-signature": signatures.join(" ") };
 }

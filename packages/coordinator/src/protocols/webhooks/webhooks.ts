@@ -1,137 +1,204 @@
 /**
- * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outbox is in the log (rules/state/outbox.ts), so none
- * is lost, and each is repeated until it is accepted. Its id comes from the task's event, so a receiver recognises a repetition.
+ * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outboxes are in the log (rules/state/outbox.ts), so no
+ * message is lost, and each is repeated until it is accepted. Each space has its own queue for each address, so one that fails holds up no other.
  */
-import { limits, loginOf, messageOf, TriadError } from "@triad/protocol";
+import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
-import type { Reads } from "../../api/reads/reads.ts";
+import { SharedPlaces } from "../../api/http/shared-places.ts";
+import type { Metrics } from "../../api/metrics/metrics.ts";
 import type { Commands } from "../../api/requests/commands.ts";
-import { streamEvent } from "../../api/views/task-event-view.ts";
 import type { Replica } from "../../leader/replica.ts";
 import type { Clock, HistoryReader, Sha256 } from "../../ports.ts";
+import { keys } from "../../rules/state/keys.ts";
+import { OWN_ADDRESS } from "../../rules/state/outbox-records.ts";
 import { AddressQueue } from "./address-queue.ts";
+import { type NoticeReads, noticeOf } from "./notice.ts";
 import { keyOf, signedHeaders } from "./signature.ts";
 
 export interface WebhookOptions {
   readonly urls: readonly string[];
-  /** `whsec_…` */
+  /** `whsec_…`, or several with commas between them. */
   readonly secret: string;
 }
 
 export interface WebhookParts {
-  readonly replica: Pick<Replica, "leads">;
+  readonly replica: Pick<Replica, "leads" | "onApplied">;
   readonly state: HistoryReader;
-  readonly reads: Pick<Reads, "task">;
+  readonly reads: NoticeReads;
   readonly commands: Pick<Commands, "write">;
   readonly clock: Clock;
   readonly sha256: Sha256;
   readonly log: Logger;
+  readonly metrics: Pick<Metrics, "webhooks" | "webhooksPending">;
+}
+
+interface Receiver {
+  readonly url: string;
+  readonly keys: readonly Buffer[];
 }
 
 const PASS_MS = 200;
 const ANSWER_MS = 15_000;
-/** Longer outputs are cut. The receiver can read the whole task. */
-const OUTPUT_LENGTH_MAX = 64 * 1_024;
+/** Requests at a time, of all spaces and to all addresses. Each takes a socket. */
+const REQUESTS_MAX = 512;
+/** An address that is down fails thousands of times. The metrics count them all. */
+const WARN_MS = 10_000;
+/** The statuses whose `Retry-After` is about the receiver, and not about one message. */
+const BUSY: ReadonlySet<number> = new Set([429, 503]);
 
 export class Webhooks {
   private readonly parts: WebhookParts;
-  private readonly key: Buffer;
-  /** Digest → address. */
-  private readonly urls: ReadonlyMap<string, string>;
-  private queues = new Map<string, AddressQueue>();
+  /** The cluster's addresses, by their digests. */
+  private readonly receivers: ReadonlyMap<string, Receiver>;
+  /** The spaces that may have messages → address → queue. Undefined while another coordinator leads. */
+  private spaces: Map<string, Map<string, AddressQueue>> | undefined;
+  private readonly requests = new SharedPlaces(REQUESTS_MAX);
   private readonly stopping = new AbortController();
+  private readonly stopListening: () => void;
   private cancel: (() => void) | undefined;
-  private writing = false;
+  /** What is being written to the log, by space and address. */
+  private readonly writing = new Set<string>();
 
   constructor(parts: WebhookParts, { urls, secret }: WebhookOptions) {
-    const key = urls.length === 0 ? Buffer.alloc(0) : keyOf(secret);
-    if (key === undefined)
+    const secrets = urls.length === 0 ? [] : secret.split(",");
+    const signing = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
+    if (signing.length < secrets.length)
       throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.");
     this.parts = parts;
-    this.key = key;
-    this.urls = new Map(urls.map((url) => [parts.sha256(Buffer.from(url)), url]));
+    this.receivers = new Map(urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]));
+    this.stopListening = parts.replica.onApplied(({ events }) => {
+      if (!parts.replica.leads) this.forget();
+      else for (const event of events) if ("task" in event && event.task !== undefined) this.watch(spaceOf(event.task));
+    });
     this.schedule();
   }
 
   stop(): void {
     this.cancel?.();
+    this.stopListening();
+    this.forget();
     this.stopping.abort();
+  }
+
+  private watch(space: string): void {
+    if (this.spaces?.has(space) === false) this.spaces.set(space, new Map());
+  }
+
+  private forget(): void {
+    if (this.spaces === undefined) return;
+    for (const queues of this.spaces.values()) for (const queue of queues.values()) queue.close();
+    this.spaces = undefined;
+    this.parts.metrics.webhooksPending.set(0);
   }
 
   private schedule(): void {
     this.cancel = this.parts.clock.schedule(PASS_MS, () => {
-      this.pass();
+      if (this.parts.replica.leads) this.pass();
+      else this.forget();
       this.schedule();
     });
   }
 
   private pass(): void {
-    const { replica, state, clock } = this.parts;
-    if (!replica.leads) {
-      this.queues.clear();
+    const { state, metrics } = this.parts;
+    const known = Object.keys(state.outbox()?.addresses ?? {});
+    if (known.length !== this.receivers.size || known.some((digest) => !this.receivers.has(digest))) {
+      this.write("", { type: "SetNoticeAddresses", addresses: [...this.receivers.keys()] });
       return;
     }
-    const outbox = state.outbox();
-    const known = Object.keys(outbox?.addresses ?? {});
-    if (known.length !== this.urls.size || known.some((digest) => !this.urls.has(digest))) {
-      this.write({ type: "SetNoticeAddresses", addresses: [...this.urls.keys()] });
-      return;
+    this.spaces ??= new Map([...state.list(keys.spaceOutboxes).keys()].map((key) => [key.slice(keys.spaceOutboxes.length), new Map()]));
+    this.watch("");
+    let pending = 0;
+    for (const [space, queues] of this.spaces) {
+      this.passOf(space, queues);
+      for (const { size } of queues.values()) pending += size;
+      if (queues.size === 0) this.spaces.delete(space);
     }
-    for (const [digest, url] of this.urls) {
-      const position = outbox?.addresses[digest] ?? 0;
-      const queue = this.queues.get(digest) ?? new AddressQueue(clock, position, (n) => this.deliver(url, n));
-      this.queues.set(digest, queue);
-      queue.pass(outbox?.first ?? 0, outbox?.next ?? 0);
-      if (queue.position > position) this.write({ type: "NoticesSent", address: digest, next: queue.position });
+    metrics.webhooksPending.set(pending);
+  }
+
+  private passOf(space: string, queues: Map<string, AddressQueue>): void {
+    const { first = 0, next = 0, addresses = {} } = this.parts.state.outbox(space) ?? {};
+    for (const [address, queue] of queues) {
+      if ((addresses[address] ?? next) < next) continue;
+      queue.close();
+      queues.delete(address);
+    }
+    for (const [address, position] of Object.entries(addresses)) {
+      if (position >= next) continue;
+      const queue = queues.get(address) ?? this.newQueue(space, address, position);
+      queues.set(address, queue);
+      queue.pass(first, next);
+      if (queue.position > position)
+        this.write(`${space} ${address}`, { type: "NoticesSent", address, next: queue.position, ...(space === "" ? {} : { space }) });
     }
   }
 
-  private write(command: Parameters<Commands["write"]>[0]): void {
-    if (this.writing) return;
-    this.writing = true;
+  private newQueue(space: string, address: string, position: number): AddressQueue {
+    const { clock, log } = this.parts;
+    let warnedAtMs = Number.NEGATIVE_INFINITY;
+    const warn = (details: object, message: string): void => {
+      if (this.stopping.signal.aborted || clock.monotonicMs() - warnedAtMs < WARN_MS) return;
+      warnedAtMs = clock.monotonicMs();
+      log.warn({ ...details, ...(space === "" ? {} : { space }) }, message);
+    };
+    const deliver = (n: number): Promise<true | number> => this.deliver(space, address, n, warn);
+    return new AddressQueue(position, { clock, deliver, take: () => this.requests.take(space), random: Math.random });
+  }
+
+  private write(name: string, command: Parameters<Commands["write"]>[0]): void {
+    if (this.writing.has(name)) return;
+    this.writing.add(name);
     this.parts.commands
       .write(command)
       .catch((error: unknown) =>
         this.parts.log.warn({ error: messageOf(error) }, "webhooks: the log did not take a change; it is repeated"),
       )
-      .finally(() => {
-        this.writing = false;
-      });
+      .finally(() => this.writing.delete(name));
   }
 
-  private async deliver(address: string, n: number): Promise<boolean> {
-    const { url, headers: login } = loginOf(new URL(address));
-    const { log, clock } = this.parts;
+  private receiverOf(space: string, address: string): Receiver | undefined {
+    const own = address === OWN_ADDRESS ? this.parts.state.webhook(space) : undefined;
+    if (own === undefined) return this.receivers.get(address);
+    const { url, secret, old } = own;
+    const secrets = old !== undefined && old.until > this.parts.clock.wallMs() ? [secret, old.secret] : [secret];
+    return { url, keys: secrets.flatMap((one) => keyOf(one) ?? []) };
+  }
+
+  private async deliver(
+    space: string,
+    address: string,
+    n: number,
+    warn: (details: object, message: string) => void,
+  ): Promise<true | number> {
+    const { state, reads, clock, metrics } = this.parts;
+    const receiver = this.receiverOf(space, address);
+    const message = state.outboxMessage(n, space);
+    if (receiver === undefined || message === undefined) return true;
+    const { url, headers: login } = loginOf(new URL(receiver.url));
+    const to = new URL(url).host;
     try {
-      const message = await this.messageOf(n);
-      // Its task was removed, by its retention or on request.
-      if (message === undefined) return true;
-      const headers = {
-        "content-type": "application/json",
-        ...login,
-        ...signedHeaders(this.key, message.id, clock.wallMs(), message.body),
-      };
+      const notice = await noticeOf(state, reads, message);
+      if (notice === undefined) return true;
+      const { id, body } = notice;
+      const headers = { "content-type": "application/json", ...login, ...signedHeaders(receiver.keys, id, clock.wallMs(), body) };
       const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(ANSWER_MS)]);
-      const answer = await fetch(url, { method: "POST", headers, body: message.body, redirect: "manual", signal });
+      const answer = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });
       await answer.body?.cancel();
+      metrics.webhooks.inc({ outcome: answer.ok ? "accepted" : "refused" });
       if (answer.ok) return true;
-      log.warn({ to: new URL(url).host, id: message.id, status: answer.status }, "a webhook was refused; it is repeated");
+      warn({ to, id, status: answer.status }, "a webhook was refused; it is repeated");
+      return BUSY.has(answer.status) ? askedPauseMs(answer.headers.get("retry-after") ?? "", clock.wallMs()) : 0;
     } catch (error) {
-      if (!this.stopping.signal.aborted) log.warn({ to: new URL(url).host, error: messageOf(error) }, "a webhook failed; it is repeated");
+      metrics.webhooks.inc({ outcome: "failed" });
+      warn({ to, error: messageOf(error) }, "a webhook failed; it is repeated");
+      return 0;
     }
-    return false;
   }
+}
 
-  private async messageOf(n: number): Promise<{ readonly id: string; readonly body: string } | undefined> {
-    const { state, reads } = this.parts;
-    const message = state.outboxMessage(n);
-    const record = message === undefined ? undefined : state.taskEvent(message.task, message.event);
-    if (message === undefined || record === undefined || state.task(message.task) === undefined) return undefined;
-    const { steps: _steps, awaits: _awaits, output, ...task } = await reads.task(message.task);
-    const { data, event } = streamEvent(state, message.task, record);
-    const isOver = event !== "waiting" && output !== undefined;
-    const told = { ...task, ...(isOver ? { output: output.slice(0, OUTPUT_LENGTH_MAX) } : {}), event: data };
-    const body = { type: `task.${event}`, timestamp: new Date(record.at).toISOString(), data: told };
-    return { id: `${message.task}.${message.event}`.slice(0, limits.KEY_LENGTH_MAX), body: JSON.stringify(body) };
-  }
+/** @param retryAfter seconds, or a date */
+function askedPauseMs(retryAfter: string, nowMs: number): number {
+  const ms = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - nowMs;
+  return ms > 0 ? Math.min(ms, limits.RETRY_AFTER_MS_MAX) : 0;
 }

@@ -41,6 +41,7 @@ export type StateEvent =
   | { readonly kind: "team" }
   /** A space has other limits. From level 3 on. */
   | { readonly kind: "limits" }
+  | { readonly kind: "webhook"; readonly space: string }
   /** A new version of the team failed, and the previous one is active again. */
   | { readonly kind: "takenBack"; readonly version: string; readonly reason: string }
   /** A task was rated, or one of its scores has its result. */

@@ -97,9 +97,15 @@ export const keys = {
   usage: (day: number, space: string, agent: string, model: string): string =>
     `${usageOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
   allUsage: "tally/",
-  /** Absent if nobody is to be notified. */
-  outbox: "notices",
-  outboxMessage: (n: number): string => `notice/${padded(n)}`,
+  /** Absent if nobody was ever to be notified. From level 3 on, each space has its own. Until then, that of the space "" has the messages of all. */
+  outboxOf: (space: string): string => (space === "" ? "notices" : `notices/${space}`),
+  spaceOutboxes: "notices/",
+  outboxMessage: (n: number, space = ""): string => (space === "" ? `notice/${padded(n)}` : `notice/${space}/${padded(n)}`),
+  /** A task as it was at this event, while a message needs it. */
+  told: (task: string, event: number): string => `told/${task}/${padded(event)}`,
+  allTold: (task: string): string => `told/${task}/`,
+  webhook: (space: string): string => `hook/${space}`,
+  webhooks: "hook/",
   schedule: (id: string): string => `schedule/${id}`,
   schedules: "schedule/",
   idempotency: (key: string): string => `key/${key}`,

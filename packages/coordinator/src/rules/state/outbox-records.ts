@@ -10,8 +10,26 @@ export interface OutboxRecord {
   /** The oldest message that is kept, and the one that will be next. */
   readonly first: number;
   readonly next: number;
-  /** Digest of the address → the first message that it still needs. */
+  /** Digest of the address, or `OWN_ADDRESS` → the first message that it still needs. */
   readonly addresses: Readonly<Record<string, number>>;
 }
 
-export type OutboxRecords = OutboxMessageRecord | OutboxRecord;
+/** The name of a space's own address in its outbox. If the address changes, the new one gets what the old one has not accepted. */
+export const OWN_ADDRESS = "own";
+
+/** A space's own address. From level 3 on. */
+export interface WebhookRecord {
+  readonly url: string;
+  readonly secret: string;
+  /** The secret before, and the log time until which it signs too. */
+  readonly old?: { readonly secret: string; readonly until: number };
+}
+
+/** A task that waited or had failed, and may have gone on since. From level 3 on. */
+export interface ToldRecord<Task> {
+  readonly task: Task;
+  /** Its open questions. */
+  readonly asked: readonly (readonly [member: number, n: number])[];
+}
+
+export type OutboxRecords = OutboxMessageRecord | OutboxRecord | WebhookRecord;

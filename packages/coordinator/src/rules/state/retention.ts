@@ -10,6 +10,7 @@ import { voidOthers } from "./assignment.ts";
 import { removeJournals } from "./journal.ts";
 import { type DueKind, keys } from "./keys.ts";
 import { forgetRequests } from "./known-requests.ts";
+import { forgetTold } from "./outbox.ts";
 import type { ConversationRecord, DueRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import type { OutcomeRecord } from "./score-records.ts";
 import { dropStaged, isStagedDue } from "./staging.ts";
@@ -155,6 +156,7 @@ function removeTask(app: Application, id: string): void {
   removeTaskEvents(tx, id, task.events);
   removeJournals(app, task);
   forgetRequests(app, task);
+  forgetTold(tx, id);
   if (task.key !== null && tx.idempotency(task.key)?.task === id) {
     // The key must not outlive its task.
     tx.remove(keys.idempotency(task.key));

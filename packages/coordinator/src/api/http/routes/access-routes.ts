@@ -5,7 +5,17 @@ import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import type { AccessApi } from "../../access/access-api.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
-import { accessKeyView, callerIdentity, deedFilterSchema, deedView, keyRequest, newKeyView, spaceView } from "../shapes/access.ts";
+import {
+  accessKeyView,
+  callerIdentity,
+  deedFilterSchema,
+  deedView,
+  keyRequest,
+  newKeyView,
+  spaceView,
+  spaceWebhookRequest,
+  spaceWebhookView,
+} from "../shapes/access.ts";
 import { idParamsSchema } from "../shapes/requests.ts";
 
 const tags = ["access"];
@@ -75,6 +85,43 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
   });
 
   registerSpaceRoutes(server, access);
+  registerWebhookRoutes(server, access);
+}
+
+function spaceNamed(name: string): string {
+  if (isSpace(name)) return name;
+  throw new TriadError("TRIAD_BAD_REQUEST", "The name of a space consists of letters, digits, _ and -.");
+}
+
+/** Not for the keys of a space: coordinators call the address from within the operator's network. */
+function registerWebhookRoutes(server: FastifyInstance, access: Pick<AccessApi, keyof AccessApi>): void {
+  const routes = server.withTypeProvider<ZodTypeProvider>();
+  const errors = errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME");
+
+  routes.post("/v1/spaces/:id/webhook", {
+    config: { right: "operate" },
+    schema: {
+      tags,
+      operationId: "setSpaceWebhook",
+      summary: "Give a space its own address and secret for webhooks.",
+      params: idParamsSchema,
+      body: spaceWebhookRequest,
+      response: { 200: jsonAnswer("The address, with its secret.", spaceWebhookView), ...errors },
+    },
+    handler: async ({ params: { id }, body, caller }) => await access.setWebhook(spaceNamed(id), body, caller),
+  });
+
+  routes.delete("/v1/spaces/:id/webhook", {
+    config: { right: "operate" },
+    schema: {
+      tags,
+      operationId: "removeSpaceWebhook",
+      summary: "Remove the own address of a space, and the webhooks that it has not accepted yet.",
+      params: idParamsSchema,
+      response: { 200: jsonAnswer("The space.", spaceView), ...errors },
+    },
+    handler: async ({ params: { id }, caller }) => await access.removeWebhook(spaceNamed(id), caller),
+  });
 }
 
 function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, keyof AccessApi>): void {
@@ -107,10 +154,7 @@ function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, ke
         ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
-    handler: async ({ params: { id }, body, caller }) => {
-      if (!isSpace(id)) throw new TriadError("TRIAD_BAD_REQUEST", "The name of a space consists of letters, digits, _ and -.");
-      return await access.limitSpace(id, body, caller);
-    },
+    handler: async ({ params: { id }, body, caller }) => await access.limitSpace(spaceNamed(id), body, caller),
   });
 
   routes.get("/v1/deeds", {

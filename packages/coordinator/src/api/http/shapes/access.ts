@@ -38,6 +38,24 @@ export const newKeyView = z
   .object({ ...accessKeyView.shape, secret: z.string().describe("Send it as `Authorization: Bearer …`. It is shown only now.") })
   .meta({ id: "NewKey" });
 
+export const spaceWebhookRequest = z.strictObject({
+  url: z
+    .url({ protocol: /^https?$/ })
+    .max(limits.WEBHOOK_URL_LENGTH_MAX)
+    .describe("Gets the webhooks of this space. It may have a user and a password."),
+  secret: optional(z.string().regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, "must be `whsec_` and 24 to 64 random bytes in base64")).describe(
+    "By default, a new one is made. The one before signs too, for 24 hours.",
+  ),
+});
+
+export const spaceWebhookView = z
+  .object({
+    space: z.string(),
+    url: z.string().describe("Without user and password."),
+    secret: z.string().describe("It is shown only now."),
+  })
+  .meta({ id: "SpaceWebhook" });
+
 export const spaceView = z
   .object({
     space: z.string(),
@@ -45,6 +63,7 @@ export const spaceView = z
     tasks: whole.describe("Unfinished tasks now."),
     usdThisMonth: z.number().describe("Cost of its calls of models in this calendar month (UTC)."),
     waiting: optional(whole).describe("How many of `tasks` wait for a person. They don't count against its limit."),
+    webhook: optional(z.string()).describe("The origin of its own address for webhooks."),
     steps: optional(whole).describe("Steps that run now."),
     queued: optional(whole).describe("Tasks whose next step waits for a place, or for a limit of the space."),
     queuedSince: optional(time).describe("Since when the first of them waits."),
