@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TriadClient } from "@triad/client";
+import { type SubmitRequest, TriadClient } from "@triad/client";
 import { freePorts, TestCluster } from "@triad/testkit";
 import { simulatedModel } from "../../examples/other-frameworks/simulated-model.ts";
 import type { Checks } from "./checks.ts";
@@ -92,7 +92,11 @@ async function compare(root: string, folder: string, checks: Checks): Promise<vo
   const page = readFileSync(join(root, "docs/bring-your-agents.md"), "utf8");
   const port = await freePorts(1);
   let trial: Trial | undefined;
-  await using _model = simulatedModel((results) => trial?.modelIsAsked(results)).listen(port, "127.0.0.1");
+  let latest = "";
+  await using _model = simulatedModel((results, messages) => {
+    latest = JSON.stringify(messages);
+    return trial?.modelIsAsked(results);
+  }).listen(port, "127.0.0.1");
   const env = { ...NO_TELEMETRY, MODEL_URL: `http://127.0.0.1:${port}/v1`, AIRLINE_LOG: join(folder, "airline.log") };
   for (const name of FRAMEWORKS) {
     const team = join(folder, name, "team.ts");
@@ -107,6 +111,18 @@ async function compare(root: string, folder: string, checks: Checks): Promise<vo
         assert(trouble.refuses === true ? within === without && within.startsWith("1, 1, 0") : page.includes(row), `seen: ${row}`);
       });
     }
+    // The examples of earlier releases pass only the last message.
+    if (!readFileSync(team, "utf8").includes("turn.messages()")) continue;
+    await checks.check(`${name}: the model gets the earlier message, and its thoughts back`, async () => {
+      for (const input of ["I am Ada.", "Once more, please."]) {
+        trial = new Trial({ name: "nothing" }, folder);
+        await inTriad(cluster, team, trial, { input, conversation: "ada" });
+      }
+      assert.match(
+        latest,
+        /"user".*I am Ada.*"assistant".*Result: .*Once more, please.*"reasoning_content":"I need charge_fee.*I need change_seat/,
+      );
+    });
   }
 }
 
@@ -129,14 +145,19 @@ async function alone(program: string, env: NodeJS.ProcessEnv, trial: Trial): Pro
   return signal === "SIGKILL" ? alone(program, env, trial) : trial.counts(output);
 }
 
-async function inTriad(cluster: TestCluster, team: string, trial: Trial): Promise<string> {
+async function inTriad(
+  cluster: TestCluster,
+  team: string,
+  trial: Trial,
+  order: SubmitRequest = { input: "Seat 12A, please" },
+): Promise<string> {
   const client = await TriadClient.connect({ urls: cluster.info.http });
   const deploy = async (): Promise<void> => {
     const { code, stderr } = await cluster.cli(["deploy", team, "--data-dir", cluster.info.dataDir], RUN_MS);
     assert.equal(code, 0, stderr);
   };
   trial.kill = () => cluster.killWorker();
-  const task = await client.submit({ input: "Seat 12A, please" });
+  const task = await client.submit(order);
   for await (const part of task.parts({ signal: AbortSignal.timeout(RUN_MS) }))
     if (part.type === "question") await client.answer(part.task, await trial.personIsAsked(deploy), part);
   return trial.counts((await task.result()).output);

@@ -51,7 +51,7 @@ async function withCopy(root: string, example: string, title: string, checks: Ch
 const typeSettings = (triad: string): object => ({
   compilerOptions: {
     ...{ noEmit: true, strict: true, skipLibCheck: true, allowImportingTsExtensions: true, module: "nodenext", jsx: "react-jsx" },
-    ...{ types: ["node"], paths: { triad: [join(triad, "src/index.ts")] } },
+    ...{ types: ["node"], paths: { triad: [join(triad, "src/index.ts")], "triad/*": [join(triad, "src/*.ts")] } },
   },
   references: [{ path: triad }],
 });

@@ -27,12 +27,16 @@ function publicPackages(root: string): readonly PackageManifest[] {
     .filter((manifest) => manifest.private !== true);
 }
 
+/** It needs a package that users install themselves. */
+const NEEDS_PEER = "triad/langgraph";
+
 /** Every module among the exports of every package: `@triad/client`, `@triad/protocol/words`, … */
 function specifiers(root: string): string[] {
   return publicPackages(root).flatMap(({ name, exports = {} }) =>
     Object.keys(exports)
       .filter((path) => !String(exports[path]).endsWith(".bin"))
-      .map((path) => `${name}${path.slice(1)}`),
+      .map((path) => `${name}${path.slice(1)}`)
+      .filter((specifier) => specifier !== NEEDS_PEER),
   );
 }
 
@@ -195,6 +199,16 @@ async function checkParts(root: string, outside: OutsideProject, project: string
   await checks.check("every export of every package can be imported", async () => {
     const all = `await Promise.all(${JSON.stringify(specifiers(root))}.map((name) => import(name)))`;
     const ran = await run(process.execPath, ["--input-type=module", "--eval", all]);
+    assert(ran.code === 0, "import", ran);
+  });
+  await checks.check(`${NEEDS_PEER} names its optional dependency, and works with it`, async () => {
+    const load = (): Promise<Ran> =>
+      run(process.execPath, ["--input-type=module", "--eval", `import { TurnChatModel } from "${NEEDS_PEER}"`]);
+    const without = await load();
+    assert(without.code === 1 && without.err.includes("@langchain/core"), "import", without);
+    await run("npm", ["pkg", "set", "dependencies.@langchain/core=1.5.1"]);
+    await install(outside, project);
+    const ran = await load();
     assert(ran.code === 0, "import", ran);
   });
 }

@@ -1,6 +1,6 @@
 /** A graph of LangGraph.js. It knows nothing of Triad. */
 import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
-import type { AIMessage } from "@langchain/core/messages";
+import type { AIMessage, BaseMessage } from "@langchain/core/messages";
 import { type StructuredToolInterface, tool } from "@langchain/core/tools";
 import { Command, END, interrupt, isInterrupted, MemorySaver, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { ToolNode, toolsCondition } from "@langchain/langgraph/prebuilt";
@@ -23,7 +23,7 @@ function review({ messages }: State): Partial<State> | { messages: [string, stri
   return changes && interrupt("May the seat be changed?") !== "yes" ? { messages: [["ai", "A person did not allow it."]] } : {};
 }
 
-export async function runGraph(input: string, parts: Parts): Promise<string | undefined> {
+export async function runGraph(input: string | BaseMessage[], parts: Parts): Promise<string | undefined> {
   const model = parts.model.bindTools(parts.tools);
   const graph = new StateGraph(MessagesAnnotation)
     .addNode("think", async ({ messages }) => ({ messages: [await model.invoke([["system", INSTRUCTIONS], ...messages])] }))
@@ -35,7 +35,7 @@ export async function runGraph(input: string, parts: Parts): Promise<string | un
     .addEdge("tools", "think")
     .compile({ checkpointer: new MemorySaver() });
   const thread = { configurable: { thread_id: "1" } };
-  let state = await graph.invoke({ messages: [["user", input]] }, thread);
+  let state = await graph.invoke({ messages: typeof input === "string" ? [["user", input]] : input }, thread);
   while (isInterrupted(state))
     state = await graph.invoke(new Command({ resume: await parts.ask(String(state.__interrupt__[0]?.value)) }), thread);
   return state.messages.at(-1)?.text;

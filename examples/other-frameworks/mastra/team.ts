@@ -9,7 +9,7 @@ const seats = defineAgent({
   prompt: { template: "{{input:text:required}}" },
   async step(turn) {
     const recorded = new Agent({ ...settings, model: turn.model(), tools: turn.tools(settings.tools) });
-    return turn.finish({ output: (await recorded.generate(turn.input)).text });
+    return turn.finish({ output: (await recorded.generate(turn.messages())).text });
   },
 });
 
