@@ -1,6 +1,7 @@
 /**
- * Measures what tasks cost that wait for a person: `scripts/triad bench waiting [COUNT…]`. It submits them to `triad dev`, all in one space. At each count it
- * reads the memory, ends the process with SIGKILL, starts it again, and times what people do then. Linux only.
+ * Measures what tasks cost that wait for a person: `scripts/triad bench waiting [--submitted N] [COUNT…]`. It submits the first 100,000 to `triad dev`, all
+ * in one space, and adds the others to its state as copies. At each count it ends the process with SIGKILL, starts it again, reads its memory, and times what people
+ * do then. Linux only.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,8 +11,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
+import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { ownRssMib } from "./shared/processes.ts";
 
@@ -23,6 +26,7 @@ const TRIES_MAX = 10;
 const SLICE = 5_000;
 /** The garbage collector gives memory back when the process is idle. */
 const SETTLE_MS = 20_000;
+const CHECKPOINTED_MS = 5_000;
 
 interface Dev {
   readonly child: ChildProcess;
@@ -87,9 +91,13 @@ function diskMib(folder: string): number {
   return files.reduce((sum, name) => sum + statSync(join(folder, name)).blocks * 512, 0) / 2 ** 20;
 }
 
-const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : COUNTS;
-if (!counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0))) {
-  process.stderr.write(`bench waiting [COUNT…]: the numbers of waiting tasks, in rising order (default ${COUNTS.join(" ")})\n`);
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { submitted: { type: "string", default: "100000" } } });
+const submitted = Number(values.submitted);
+const counts = positionals.length > 0 ? positionals.map(Number) : COUNTS;
+if (!(submitted >= 1) || !counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0))) {
+  process.stderr.write(
+    `bench waiting [--submitted N] [COUNT…]: the numbers of waiting tasks, in rising order (default ${COUNTS.join(" ")})\n`,
+  );
   process.exit(2);
 }
 const row = (cells: readonly (string | number)[]): unknown => process.stdout.write(`| ${cells.join(" | ")} |\n`);
@@ -106,9 +114,13 @@ try {
   process.stdout.write(`${JSON.stringify(describeMachine())}\n`);
   row(["waiting", "memory after the load", "start", "memory then", "disk", "chat", "tasks", "questions", "again", "memory then"]);
   for (const [i, count] of counts.entries()) {
-    await fill(dev, counts[i - 1] ?? 0, count);
-    const loaded = memory();
+    const before = counts[i - 1] ?? 0;
+    await fill(dev, before, Math.min(count, submitted));
+    const loaded = count > submitted ? "" : memory();
+    // The copies must not come before entries of the log that the state lacks.
+    if (count > submitted) await sleep(CHECKPOINTED_MS);
     await kill(dev);
+    if (count > submitted) await copyTasks(join(folder, "c1", "state"), Math.max(before, submitted), count);
     const restart = await timed(async () => {
       dev = await start(folder);
       await chat();
