@@ -83,8 +83,18 @@ async function stepsOf(client: TriadClient, { task, steps }: TaskView): Promise<
   }
 }
 
+/** Before anything is deleted. The cluster checks each conversation again. */
+async function refuseIfBusy(client: TriadClient, { user }: WhoseFlags, conversations: ReadonlySet<string>): Promise<void> {
+  if (user === undefined) return;
+  await eachTask(client, { user, status: ["queued", "running", "waiting"] }, ({ task, conversation }) => {
+    if (!conversations.has(conversation)) return true;
+    throw new TriadError("TRIAD_CONVERSATION_BUSY", `task ${task} has not ended; cancel it first. Nothing was deleted`, { task });
+  });
+}
+
 export async function runDataDelete(flags: WhoseFlags): Promise<number> {
   const { client, conversations, schedules } = await find(flags);
+  await refuseIfBusy(client, flags, conversations);
   // First, so that they open no more tasks.
   for (const { id } of schedules) await client.removeSchedule(id);
   for (const id of conversations) {

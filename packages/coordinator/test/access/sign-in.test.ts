@@ -199,3 +199,22 @@ describe("a provider", () => {
     await people.callerOf(await token());
   });
 });
+
+it.each([
+  [{ acme: { id: "42" } }, "acme"],
+  [["/acme"], "acme"],
+  [["/acme/sales"], undefined],
+  [{ acme: {}, globex: {} }, undefined],
+  [{ "*": {} }, undefined],
+  [["/*"], undefined],
+])("the claim %j names the space %s", async (organization, space) => {
+  const caller = signIn({ spaceClaim: "organization" }).people.callerOf(await token({ organization }));
+  expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(space === undefined ? { code: "TRIAD_FORBIDDEN" } : { space });
+});
+
+it("a coordinator that has seen no token yet accepts one while the provider is down", async () => {
+  const { people } = signIn();
+  await people.prepare();
+  provider.isDown = true;
+  expect(await people.callerOf(await token())).toMatchObject({ who: "sub:7" });
+});

@@ -75,6 +75,12 @@ export class SignIn {
     return (await this.known()).provider;
   }
 
+  /** Reads the provider's keys before the first token needs them, when the provider may be down. @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE */
+  async prepare(): Promise<void> {
+    const { keys } = await this.known();
+    await keys.reload().catch((error: unknown) => Promise.reject(this.unavailable(error)));
+  }
+
   /**
    * @param local the MCP server's addresses on loopback, if the request goes to that server
    * @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, TRIAD_SIGN_IN_UNAVAILABLE
@@ -116,6 +122,7 @@ export class SignIn {
     const found = configuration.safeParse(await answer.json());
     if (!found.success) throw new Error(`${url} is not the configuration of a provider`);
     const { authorization_endpoint, token_endpoint, jwks_uri, end_session_endpoint } = found.data;
+    if (found.data.issuer.includes("{tenantid}")) throw new Error("it serves many tenants, so TRIAD_OIDC_ISSUER must name one of them");
     if (found.data.issuer !== issuer) throw new Error(`it calls itself ${found.data.issuer}, so TRIAD_OIDC_ISSUER must be that`);
     this.origins = [...new Set([...this.origins, new URL(token_endpoint).origin])];
     this.keysReadAt = this.clock.wallMs();
@@ -133,12 +140,12 @@ export class SignIn {
   private personOf(claims: JWTPayload): Caller {
     const { rightsClaim, spaceClaim } = this.options;
     const who = nameOf(claims);
-    const words = wordsIn(claims, rightsClaim);
+    const words = wordsIn(claimOf(claims, rightsClaim));
     const can = RIGHTS.filter((right) => words.includes(right) || words.includes(`triad-${right}`));
     const refuse = (why: string): TriadError => new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
     if (can.length === 0) throw refuse(`the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}.`);
     if (spaceClaim === undefined) return { who, can, space: "" };
-    const [space = "", ...more] = wordsIn(claims, spaceClaim);
+    const [space = "", ...more] = spacesIn(claims, spaceClaim);
     if (space === ALL_SPACES && more.length === 0) return { who, can, space: "" };
     if (more.length > 0 || !isSpace(space)) throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
     return { who, can, space };
@@ -186,11 +193,24 @@ function nameOf({ email, email_verified: isVerified, sub = "" }: JWTPayload): st
   return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(0, limits.KEY_LENGTH_MAX);
 }
 
-/** The words of a claim: a list, or a text with spaces between them. A claim inside others is named by its path: `resource_access.triad.roles`. */
-function wordsIn(claims: JWTPayload, name: string): readonly string[] {
+/** A claim inside others is named by its path: `resource_access.triad.roles`. */
+function claimOf(claims: JWTPayload, name: string): unknown {
   const inner = (from: unknown, key: string): unknown =>
     typeof from === "object" && from !== null && Object.hasOwn(from, key) ? (from as Readonly<Record<string, unknown>>)[key] : undefined;
-  const value = inner(claims, name) ?? name.split(".").reduce(inner, claims);
+  return inner(claims, name) ?? name.split(".").reduce(inner, claims);
+}
+
+/** Keycloak names organisations by the keys of an object, and groups by their paths. */
+function spacesIn(claims: JWTPayload, name: string): readonly string[] {
+  const value = claimOf(claims, name);
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  // Only the word itself stands for all spaces, and no organisation or group of that name.
+  if (isObject) return Object.keys(value).map((key) => (key === ALL_SPACES ? "" : key));
+  return wordsIn(value).map((word) => (word.startsWith("/") && isSpace(word.slice(1)) ? word.slice(1) : word));
+}
+
+/** The words of a claim: a list, or a text with spaces between them. */
+function wordsIn(value: unknown): readonly string[] {
   const words = typeof value === "string" ? value.split(" ") : Array.isArray(value) ? value : [];
   return words.filter((word): word is string => typeof word === "string" && word !== "");
 }

@@ -5,9 +5,11 @@ import type { FastifyInstance, RouteOptions } from "fastify";
 export function registerOpenApiRoute(server: FastifyInstance, options: { readonly secured: boolean }): void {
   const routes: RouteOptions[] = [];
   let document: Promise<object> | undefined;
-  server.get("/openapi.json", { config: { open: true } }, () => {
+  server.get("/openapi.json", { config: { open: true } }, async ({ headers }) => {
     document ??= import("../openapi.ts").then(({ describeRoutes }) => describeRoutes(routes, options));
-    return document;
+    // Behind a proxy, generated clients need its path. It is relative to the address of this document.
+    const path = /^(?:\/[\w.~-]+)+/.exec(String(headers["x-forwarded-prefix"] ?? ""))?.[0];
+    return path === undefined ? document : { ...(await document), servers: [{ url: path }] };
   });
   server.addHook("onRoute", (route) => {
     if (route.method !== "HEAD") routes.push({ ...route });

@@ -1,0 +1,120 @@
+/** Debian's nginx with the block of the manual, in front of `triad dev`. Beside it, a plain `proxy_pass` serves Triad and a chat page. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { chatHandler, TriadClient } from "@triad/client";
+import { eventually, freePorts } from "@triad/testkit";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { findProgram } from "../../scripts/suite/debian-package.ts";
+
+const ROOT = join(import.meta.dirname, "..", "..");
+const TOKEN = "the-token-of-the-owner-of-this-test";
+/** The story never ends, so a reader sees its beginning only if nothing is buffered. */
+const TEAM = `import { defineTeam } from "@triad/agent-worker";
+const step = async (turn) => {
+  if (turn.input === "hello") return turn.finish({ output: "Hello." });
+  turn.emit("Once upon a time");
+  await new Promise((resolve) => turn.signal.addEventListener("abort", resolve));
+};
+export default defineTeam({ name: "t", agents: [{ name: "teller", prompt: { template: "x" }, timeoutMs: 600000, step }] });
+`;
+
+const folder = mkdtempSync(join(import.meta.dirname, ".nginx-"));
+const inner = await freePorts(3);
+const [outer, page] = [inner + 1, inner + 2];
+const origin = `http://127.0.0.1:${outer}`;
+const headers = { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
+let nginx: ChildProcess;
+let triad: ChildProcess;
+
+const handler = chatHandler({ url: `http://127.0.0.1:${inner}`, token: TOKEN });
+const pageServer = createServer(async (request, response) => {
+  const answer = await handler(new Request(`${origin}${request.url}`, { method: "POST", headers, body: await text(request) }));
+  response.writeHead(answer.status, Object.fromEntries(answer.headers));
+  Readable.from(answer.body ?? [])
+    .on("error", () => response.destroy())
+    .pipe(response);
+});
+
+async function startTriad(): Promise<void> {
+  const args = ["dev", join(folder, "team.ts"), "--http", String(inner), "--data-dir", join(folder, "data")];
+  const env = { ...process.env, TRIAD_API_TOKEN: TOKEN };
+  triad = spawn(process.execPath, [join(ROOT, "packages/cli/src/main.ts"), ...args], { env, stdio: "ignore" });
+  await eventually("the team answers behind nginx", async () => {
+    const client = await TriadClient.connect({ url: `${origin}/triad`, token: TOKEN });
+    return (await (await client.submit({ input: "hello" })).result()).output === "Hello.";
+  });
+}
+
+async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  if (child.kill(signal)) await once(child, "exit");
+}
+
+beforeAll(async () => {
+  const [, block = ""] = /```nginx\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs", "clusters.md"), "utf8")) ?? [];
+  const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`).join(" ");
+  const plain = `location /plain/ { proxy_pass http://127.0.0.1:${inner}/; } location /api/ { proxy_pass http://127.0.0.1:${page}; }`;
+  const server = `server { listen 127.0.0.1:${outer}; ${block.replace("7070", String(inner))} ${plain} }`;
+  const settings = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary} ${server} }`;
+  writeFileSync(join(folder, "nginx.conf"), settings);
+  writeFileSync(join(folder, "team.ts"), TEAM);
+  nginx = spawn(findProgram("nginx") ?? "nginx", ["-p", folder, "-c", "nginx.conf", "-e", "error.log"], { stdio: "inherit" });
+  pageServer.listen(page, "127.0.0.1");
+  await startTriad();
+});
+afterAll(async () => {
+  await Promise.all([end(nginx, "SIGKILL"), end(triad, "SIGKILL")]);
+  pageServer.closeAllConnections();
+  pageServer.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Resolves when the first words have come. Returns whether the stream then ends as if it were whole. */
+async function story(path: string, body: object): Promise<() => Promise<boolean>> {
+  const response = await fetch(`${origin}${path}`, { method: "POST", headers, body: JSON.stringify(body) });
+  const pieces = (response.body ?? new ReadableStream()).pipeThrough(new TextDecoderStream()).values({ preventCancel: true });
+  for (let said = ""; !said.includes("Once upon"); ) {
+    const { done, value } = await pieces.next();
+    if (done) throw new Error(`${path} ended with ${said}`);
+    said += value;
+  }
+  const rest = Array.fromAsync(pieces).then(
+    () => true,
+    () => false,
+  );
+  return () => rest;
+}
+
+const completion = (path: string, content: string) =>
+  story(`${path}/v1/chat/completions`, { model: "triad", stream: true, messages: [{ role: "user", content }] });
+
+it("the agent card and the description of the API name the proxy's address", async () => {
+  const read = async (path: string): Promise<string> => (await fetch(`${origin}/triad/${path}`, { headers })).text();
+  expect(await read(".well-known/agent-card.json")).toContain(`"${origin}/triad/a2a"`);
+  expect(JSON.parse(await read("openapi.json")).servers).toEqual([{ url: "/triad" }]);
+});
+
+it("a page at the proxy's address may change things", async () => {
+  const request = { method: "POST", headers: { ...headers, origin }, body: JSON.stringify({ input: "hello" }) };
+  expect((await fetch(`${origin}/triad/v1/tasks`, request)).status).toBe(202);
+});
+
+it("a chat page gets words as they are written", async () => {
+  const message = { id: "m1", role: "user", parts: [{ type: "text", text: "a story" }] };
+  await expect(story("/api/chat", { id: "chat-1", messages: [message] })).resolves.toBeDefined();
+});
+
+it("half an answer never looks whole: at a stop with any block, and at a crash with the manual's", async () => {
+  const stopped = await Promise.all([completion("/triad", "one"), completion("/plain", "two")]);
+  triad.kill("SIGTERM");
+  expect(await Promise.all(stopped.map((isWhole) => isWhole()))).toEqual([false, false]);
+  await end(triad, "SIGKILL");
+  await startTriad();
+  const crashed = await completion("/triad", "three");
+  await end(triad, "SIGKILL");
+  expect(await crashed()).toBe(false);
+});
