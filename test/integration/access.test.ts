@@ -316,7 +316,9 @@ describe("a person's data", () => {
     const { task } = await (await send("web@beta", "POST", "/v1/tasks", order)).json();
     const ofAda = async () => (await owner.tasks({ user: "ada" })).tasks;
     await eventually("the called agent asks", async () => (await ofAda()).length === 2);
+    await send("web@beta", "POST", "/v1/schedules", { id: "adas", cron: "@yearly", input: "remind me", user: "ada" });
     expect(await run("delete")).toMatchObject({ code: 1, stderr: expect.stringContaining("TRIAD_CONVERSATION_BUSY") });
+    expect((await owner.schedules()).map(({ id }) => id)).toContain("adas@beta");
     const called = (await ofAda()).find((row) => row.task !== task);
     await owner.answer(called?.task ?? "", "yes, dear");
     await eventually("both have ended", async () => (await ofAda()).every(({ status }) => status === "completed"));
