@@ -272,6 +272,12 @@ describe("a space", () => {
     await owner.limitSpace("gamma", { tasksPerMinute: 0 });
     const refused = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });
     expect([refused.status, (await refused.json()).error.code]).toEqual([429, "TRIAD_SPACE_LIMIT"]);
+    const messages = [{ id: "m", role: "user", parts: [{ type: "text", text: "one more" }] }];
+    const shown = await send("web@gamma", "POST", "/v1/chat", { id: "limited", messages });
+    expect([shown.headers.get("triad-error-code"), await shown.text()]).toEqual([
+      "TRIAD_SPACE_LIMIT",
+      expect.not.stringContaining("gamma"),
+    ]);
     expect((await send("web@acme", "POST", "/v1/tasks", { input: "one more", to: "asker" })).status).toBe(202);
   });
 });
@@ -316,7 +322,7 @@ describe("a person's data", () => {
     const { task } = await (await send("web@beta", "POST", "/v1/tasks", order)).json();
     const ofAda = async () => (await owner.tasks({ user: "ada" })).tasks;
     await eventually("the called agent asks", async () => (await ofAda()).length === 2);
-    await send("web@beta", "POST", "/v1/schedules", { id: "adas", cron: "@yearly", input: "remind me", user: "ada" });
+    await send("web@beta", "POST", "/v1/schedules", { id: "adas", cron: "0 8 1 1 *", task: { input: "remind me", user: "ada" } });
     expect(await run("delete")).toMatchObject({ code: 1, stderr: expect.stringContaining("TRIAD_CONVERSATION_BUSY") });
     expect((await owner.schedules()).map(({ id }) => id)).toContain("adas@beta");
     const called = (await ofAda()).find((row) => row.task !== task);

@@ -82,7 +82,7 @@ async function story(path: string, body: object): Promise<() => Promise<boolean>
     if (done) throw new Error(`${path} ended with ${said}`);
     said += value;
   }
-  const rest = Array.fromAsync(pieces).then(
+  const rest = text(Readable.from(pieces)).then(
     () => true,
     () => false,
   );
