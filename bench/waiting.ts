@@ -16,11 +16,12 @@ import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
 import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
-import { ownRssMib } from "./shared/processes.ts";
+import { cpuUs, ownRssMib } from "./shared/processes.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const COUNTS: readonly number[] = [0, 100_000, 1_000_000];
 const SENDERS = 256;
+const START_MS_MAX = 600_000;
 const TRIES_MAX = 10;
 /** Tasks that are submitted before the sender waits for their questions. */
 const SLICE = 5_000;
@@ -40,7 +41,7 @@ async function start(folder: string): Promise<Dev> {
     stdio: ["ignore", "pipe", "inherit"],
   });
   process.once("exit", () => child.kill("SIGKILL"));
-  const url = await urlOf(child.stdout);
+  const url = await urlOf(child.stdout, START_MS_MAX);
   child.stdout.resume();
   return { child, url, client: await TriadClient.connect({ url }) };
 }
@@ -112,7 +113,19 @@ const read = (path: string) => async (): Promise<void> => {
 };
 try {
   process.stdout.write(`${JSON.stringify(describeMachine())}\n`);
-  row(["waiting", "memory after the load", "start", "memory then", "disk", "chat", "tasks", "questions", "again", "memory then"]);
+  row([
+    "waiting",
+    "memory after the load",
+    "start",
+    "its processor time",
+    "memory then",
+    "disk",
+    "chat",
+    "tasks",
+    "questions",
+    "again",
+    "memory then",
+  ]);
   for (const [i, count] of counts.entries()) {
     const before = counts[i - 1] ?? 0;
     await fill(dev, before, Math.min(count, submitted));
@@ -125,11 +138,12 @@ try {
       dev = await start(folder);
       await chat();
     });
+    const busy = `${(cpuUs(dev.child.pid ?? 0) / 1e6).toFixed(1)} s`;
     await sleep(SETTLE_MS);
     const idle = [memory(), `${Math.round(diskMib(folder))} MiB`];
     const times: string[] = [];
     for (const work of [chat, read("tasks"), read("questions"), read("questions")]) times.push(await timed(work));
-    row([count, loaded, restart, ...idle, ...times, memory()]);
+    row([count, loaded, restart, busy, ...idle, ...times, memory()]);
   }
 } finally {
   await kill(dev);

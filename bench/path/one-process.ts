@@ -35,10 +35,10 @@ export async function measureOneProcess(folder: string, widths: readonly number[
   }
 }
 
-export function urlOf(output: NodeJS.ReadableStream): Promise<string> {
+export function urlOf(output: NodeJS.ReadableStream, withinMs: number = READY_MS_MAX): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = "";
-    const late = setTimeout(() => reject(new Error(`triad dev was not ready within ${READY_MS_MAX} ms`)), READY_MS_MAX);
+    const late = setTimeout(() => reject(new Error(`triad dev was not ready within ${withinMs} ms`)), withinMs);
     const read = (piece: Buffer): void => {
       text += piece.toString("utf8");
       const url = /http:\S+/.exec(text)?.[0];

@@ -3,7 +3,7 @@ import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
 import { journalOf, putJournal } from "./journal.ts";
 import type { EffectRecord, TaskRecord } from "./records.ts";
-import { charged, NO_USAGE, refunded } from "./usage.ts";
+import { added, charged, NO_USAGE, refunded } from "./usage.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 
 /** A worker repeats a report only until it is answered. */
@@ -26,7 +26,9 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   const agent = open?.members[member]?.agent ?? tx.step(task.id, step)?.agent ?? null;
   const model = command.model?.replace(/^.*#/s, "") ?? modelName(effect?.input) ?? "";
   addUsageOfUnrecorded(app, { agent }, model, command);
-  app.putTask(charged(task, usage));
+  // Otherwise a model that stays silent would take the money that the next one of its list needs.
+  const isEstimate = command.effect === undefined;
+  app.putTask(isEstimate ? { ...task, usage: added(task.usage ?? NO_USAGE, usage) } : charged(task, usage));
   chargeCallers(app, task.id);
   return { ...ok, task: task.id };
 }
