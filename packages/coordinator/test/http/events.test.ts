@@ -238,3 +238,24 @@ test("a stream ends soon after its key was revoked, and others go on", async () 
   h.observer.tell({ event: "tasks", data: { tasks: [], more: true } });
   await owners.until("event: tasks");
 });
+
+test("one space can't take all waiting requests, and one whose key is revoked does not get its task", async () => {
+  await using h = harness({ token: "the-owners", heldRequestsMax: 1, timing: { recheckMs: 20 } });
+  const headers = { authorization: "Bearer the-owners" };
+  const url = await h.open();
+  const waiterOf = async (space: string): Promise<() => Promise<Response>> => {
+    const made = await h.server.inject({ method: "POST", url: "/v1/keys", headers, payload: { name: "web", space, can: ["read"] } });
+    h.api.addTask(`t@${space}`);
+    return () => fetch(`${url}/v1/tasks/t?wait=60s`, { headers: { authorization: `Bearer ${made.json().secret}` } });
+  };
+  const [acme, globex] = [await waiterOf("acme"), await waiterOf("globex")];
+  const first = acme();
+  await h.api.nextWaiter();
+  expect((await acme()).status).toBe(429);
+  const other = globex();
+  await h.api.nextWaiter();
+  await h.server.inject({ method: "DELETE", url: "/v1/keys/web@acme", headers });
+  expect((await first).status).toBe(401);
+  h.api.waiters.at(-1)?.end();
+  expect((await other).status).toBe(200);
+});
