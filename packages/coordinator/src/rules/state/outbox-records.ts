@@ -1,10 +1,18 @@
 /** Record types for the outbox. The other record types are in records.ts. */
 
-export interface OutboxMessageRecord {
+interface TaskMessage {
   readonly task: string;
   /** The number of the task's event. */
   readonly event: number;
 }
+
+/** From level 3 on. */
+interface VariantMessage {
+  readonly stopped: { readonly agent: string; readonly variant: string; readonly reason: string };
+  readonly at: number;
+}
+
+export type OutboxMessageRecord = TaskMessage | VariantMessage;
 
 export interface OutboxRecord {
   /** The oldest message that is kept, and the one that will be next. */

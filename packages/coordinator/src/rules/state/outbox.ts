@@ -3,7 +3,7 @@
  * numbered, and each address has the number of the next one that it still needs. Nothing is kept while there is no address. Tasks that agents called are not among
  * them: their questions are told to the task that was opened from outside.
  *
- * The outbox of the space "" also lists the cluster's addresses, which get the messages of all spaces.
+ * The outbox of the space "" also lists the cluster's addresses, which get the messages of all spaces, and those about stopped variants.
  */
 import { type CommandResult, limits, type NoticesSent, type SetNoticeAddresses, type SetSpaceWebhook, spaceOf } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
@@ -19,8 +19,10 @@ const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set(["waiting", "compl
 const EMPTY: OutboxRecord = { first: 1, next: 1, addresses: {} };
 
 /** For all events of the command. */
-export function fillOutbox({ tx, events }: Application): void {
+export function fillOutbox({ tx, events, at }: Application): void {
   for (const event of events) {
+    if (event.kind === "variantStopped")
+      addToOutbox(tx, { stopped: { agent: event.agent, variant: event.variant, reason: event.reason }, at });
     if (event.kind !== "taskEvent" || !EVENTS.has(event.record.event)) continue;
     const { n, event: name } = event.record;
     const task = tx.task(event.task);
@@ -44,7 +46,7 @@ function withAddresses({ first, next, addresses }: OutboxRecord, wanted: readonl
 
 /** Returns false if nobody is to be told. */
 function addToOutbox(tx: Transaction, message: OutboxMessageRecord): boolean {
-  const space = spaceOf(message.task);
+  const space = "task" in message ? spaceOf(message.task) : "";
   const addresses = addressesOf(tx, space);
   if (addresses.length === 0) return false;
   const outbox = withAddresses(tx.outbox(space) ?? EMPTY, addresses);
@@ -94,7 +96,7 @@ function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
   const first = Math.max(outbox.first, needed, outbox.next - limits.NOTICES_KEPT);
   for (let n = outbox.first; n < first; n++) {
     const message = tx.outboxMessage(n, space);
-    const told = message && keys.told(message.task, message.event);
+    const told = message !== undefined && "task" in message ? keys.told(message.task, message.event) : undefined;
     if (told !== undefined && tx.get(told) !== undefined) tx.remove(told);
     tx.remove(keys.outboxMessage(n, space));
   }
