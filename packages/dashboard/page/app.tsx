@@ -113,7 +113,9 @@ function viewOf(route: Route): ComponentChildren {
     case "overview":
       return <OverviewView />;
     case "tasks":
-      return <TasksView status={route.status} agent={route.agent} q={route.q} since={route.since} refused={route.refused} />;
+      return (
+        <TasksView status={route.status} agent={route.agent} q={route.q} since={route.since} refused={route.refused} low={route.low} />
+      );
     case "conversation":
       return <ConversationView key={route.id} id={route.id} task={route.task} step={route.step} />;
     case "agents":

@@ -9,6 +9,7 @@ export type Route =
       readonly q: string;
       readonly since: string;
       readonly refused?: true;
+      readonly low?: string;
     }
   | { readonly view: "conversation"; readonly id: string; readonly task: string; readonly step: number }
   | { readonly view: "agents" }
@@ -55,6 +56,7 @@ export function parseRoute(hash: string): Route {
         q: word("q"),
         since: word("since"),
         ...(word("refused") === "true" ? { refused: true } : {}),
+        ...(word("low") === "" ? {} : { low: word("low") }),
       };
     case "conversations":
       if (second === "") break;
@@ -93,12 +95,13 @@ interface TaskFilter {
   readonly q?: string;
   readonly since?: string;
   readonly refused?: boolean | undefined;
+  readonly low?: string | undefined;
 }
 
 export const hrefs = {
   overview: "#/",
-  tasks: ({ status = [], agent = "", q = "", since = "", refused }: TaskFilter = {}): string =>
-    withQuery("#/tasks", { status: status.join(","), agent, q, since, refused: refused === true ? "true" : "" }),
+  tasks: ({ status = [], agent = "", q = "", since = "", refused, low = "" }: TaskFilter = {}): string =>
+    withQuery("#/tasks", { status: status.join(","), agent, q, since, refused: refused === true ? "true" : "", low }),
   conversation: (id: string, task = "", step = 0): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,

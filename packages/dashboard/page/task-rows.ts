@@ -14,7 +14,11 @@ export interface Filter {
   readonly since?: string;
   /** Only tasks in which a guardrail refused something. */
   readonly refused?: boolean | undefined;
+  /** Only tasks in which the score of this name is below LOW_SCORE. */
+  readonly low?: string | undefined;
 }
+
+export const LOW_SCORE = 0.5;
 
 export interface Rows {
   readonly shown: readonly TaskRow[];
@@ -31,7 +35,8 @@ export const NO_ROWS: Rows = { shown: [], waiting: [], isBehind: false, isWhole:
 const WAITING_MAX = 500;
 
 /** Filters like the server, as far as a row's data allow. */
-export function fits(row: TaskRow, { status, agent, q, refused }: Filter): boolean {
+export function fits(row: TaskRow, { status, agent, q, refused, low }: Filter): boolean {
+  if (low !== undefined && (row.scores?.[low]?.score ?? 1) >= LOW_SCORE) return false;
   if (refused === true && row.refusal === undefined) return false;
   if (status.length > 0 && !status.includes(row.status) && !(row.queued && status.includes("running"))) return false;
   if (agent !== "" && row.firstAgent !== agent && row.lastAgent !== agent) return false;

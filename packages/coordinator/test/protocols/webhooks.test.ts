@@ -18,12 +18,12 @@ describe("the outbox", () => {
     run("t2");
     run("t3");
     expect(state.tx.outbox()).toEqual({ first: 1, next: 3, addresses: { a: 1, b: 1 } });
-    expect([1, 2].map((n) => state.tx.outboxMessage(n)?.task)).toEqual(["t2", "t3"]);
+    expect([1, 2].map((n) => state.tx.outboxMessage(n))).toMatchObject([{ task: "t2" }, { task: "t3" }]);
     state.one({ type: "NoticesSent", address: "a", next: 3 }, 4_000);
-    expect(state.tx.outboxMessage(1)?.task).toBe("t2");
+    expect(state.tx.outboxMessage(1)).toMatchObject({ task: "t2" });
     expect(state.one({ type: "NoticesSent", address: "a", next: 2 }, 4_000).outcome).toBe("duplicate");
     state.one({ type: "NoticesSent", address: "b", next: 2 }, 4_000);
-    expect([state.tx.outboxMessage(1), state.tx.outboxMessage(2)?.task]).toEqual([undefined, "t3"]);
+    expect([state.tx.outboxMessage(1), state.tx.outboxMessage(2)]).toMatchObject([undefined, { task: "t3" }]);
     // A new address begins now, and the one that is gone needs nothing any more.
     state.one({ type: "SetNoticeAddresses", addresses: ["a", "c"] }, 5_000);
     expect(state.tx.outbox()).toEqual({ first: 3, next: 3, addresses: { a: 3, c: 3 } });

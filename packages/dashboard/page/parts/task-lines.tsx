@@ -1,4 +1,5 @@
 /** Lists the tasks of a conversation with their state, cost and questions, and with buttons to change them. */
+
 import {
   type AskedView,
   answererOf,
@@ -18,6 +19,7 @@ import { GoesOn } from "./goes-on.tsx";
 import { Progress } from "./progress.tsx";
 import { Failed } from "./states.tsx";
 import { TaskStatus } from "./status.tsx";
+import { TaskScores } from "./task-scores.tsx";
 import { idempotencyKey, useSending } from "./use-sending.ts";
 
 const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
@@ -101,6 +103,7 @@ function TaskLine({ conversation, task }: { readonly conversation: string; reado
             ))}
           </ul>
         )}
+        <TaskScores task={task} />
         {refusal === undefined ? null : <p class="tone-warn">{refusalWords(refusal)}</p>}
         {steeredBy === undefined ? null : <p class="quiet">A newer message took over. Nothing was undone.</p>}
         {error === undefined || steeredBy !== undefined ? null : (

@@ -1,10 +1,12 @@
 /** Compares the versions of the team if there are several: their share of the tasks and their results. */
+
 import type { VersionView } from "@triad/protocol/words";
 import { duration, number, usd, whole } from "../format.ts";
 import { Columns } from "./columns.tsx";
 import { Operation } from "./operation.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
 import { useAnswer } from "./use-answer.ts";
+import { VersionScores } from "./version-scores.tsx";
 
 /** The cluster sums these figures over all agents, which is too expensive to do every second. */
 const EVERY_MS = 5_000;
@@ -13,7 +15,15 @@ const NOTHING = "–";
 export function Versions() {
   const { value } = useAnswer<{ readonly versions: readonly VersionView[] }>("/v1/versions", Math.floor(Date.now() / EVERY_MS));
   const versions = value?.versions ?? [];
-  if (versions.length < 2) return null;
+  return (
+    <>
+      {versions.length < 2 ? null : <VersionTable versions={versions} />}
+      <VersionScores versions={versions} />
+    </>
+  );
+}
+
+function VersionTable({ versions }: { readonly versions: readonly VersionView[] }) {
   return (
     <section aria-labelledby="versions">
       <h2 id="versions">Versions of the team</h2>

@@ -16,7 +16,7 @@ import { Dialog } from "../parts/dialog.tsx";
 import { Failed } from "../parts/states.tsx";
 import { idempotencyKey } from "../parts/use-sending.ts";
 import { useMay } from "../reader.ts";
-import type { Filter } from "../task-rows.ts";
+import { type Filter, LOW_SCORE } from "../task-rows.ts";
 import { pathOf, SPANS } from "./task-query.ts";
 
 type Action = TaskChange | "export";
@@ -127,6 +127,7 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
   const words = [
     status.join(", ") || "any status",
     ...(filter.refused === true ? ["only refused"] : []),
+    ...(filter.low === undefined ? [] : [`${filter.low} below ${LOW_SCORE}`]),
     agent || "every agent",
     SPANS[since]?.name ?? "any time",
     ...(q === "" ? [] : [`“${q}”`]),

@@ -1,5 +1,5 @@
 /** Turns the filter of the task list into requests. */
-import type { Filter } from "../task-rows.ts";
+import { type Filter, LOW_SCORE } from "../task-rows.ts";
 
 const HOUR = 3_600_000;
 /** Time spans of the list, by their word in the address. */
@@ -9,11 +9,15 @@ export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name
   "7d": { ms: 168 * HOUR, name: "last 7 days" },
 };
 
-export function pathOf({ status, agent, q, since = "", refused }: Filter, after: string | undefined, limit: number): string {
+export function pathOf({ status, agent, q, since = "", refused, low }: Filter, after: string | undefined, limit: number): string {
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
   if (agent !== "") query.set("agent", agent);
   if (refused === true) query.set("refusal", "any");
+  if (low !== undefined) {
+    query.set("score", low);
+    query.set("below", String(LOW_SCORE));
+  }
   if (q !== "") query.set("q", q);
   const spanMs = SPANS[since]?.ms;
   if (spanMs !== undefined) query.set("from", new Date(Date.now() - spanMs).toISOString());

@@ -1,4 +1,5 @@
 /** Shows one agent: its definition, its triple, its qualities over time, and its recent steps. */
+
 import type { AgentView as Agent, AgentHistoryView } from "@triad/protocol/words";
 import { duration, number, percent, plural, shortId, usd, whole } from "../format.ts";
 import { AgentDefinition } from "../parts/agent-definition.tsx";
@@ -11,6 +12,7 @@ import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
 import { useAgentChanges } from "../parts/use-agent-changes.ts";
 import { type Answer, useAnswer } from "../parts/use-answer.ts";
+import { Variants } from "../parts/variants.tsx";
 import { attemptsInWords, qualityInWords } from "../quality-words.ts";
 import { hrefs } from "../route.ts";
 
@@ -117,6 +119,7 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
           <a href={hrefs.tasks({ agent: agent.id })}>Its tasks</a>
         </p>
       </header>
+      <Variants agent={agent.id} />
       <AgentDefinition agent={agent} />
       {skills.length === 0 ? null : (
         <section aria-labelledby="capabilities">

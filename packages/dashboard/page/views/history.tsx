@@ -23,6 +23,7 @@ const ON_OTHERS: Readonly<Record<string, string>> = {
   ...{ AddSchedule: "added the schedule", RemoveSchedule: "removed the schedule", ForgetConversation: "deleted conversation" },
   ...{ AddKey: "made the key", RemoveKey: "revoked the key", LimitSpace: "set the limits of the space" },
   NoteBackup: "downloaded a backup",
+  SetVariant: "stopped or started a variant of",
 };
 
 function Deed({ who, did, on }: DeedView) {

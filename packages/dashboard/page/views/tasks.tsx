@@ -1,6 +1,6 @@
 /** The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and updates without moving rows under the mouse. */
 import type { AgentView, TaskRow, TaskView } from "@triad/protocol/words";
-import { questionWords, TASK_STATUSES } from "@triad/protocol/words";
+import { questionWords, RATING_SCORE, TASK_STATUSES } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { costWords, duration, plural, whole } from "../format.ts";
 import { Ago } from "../parts/ago.tsx";
@@ -13,7 +13,7 @@ import { useAnswer } from "../parts/use-answer.ts";
 import { useKeys } from "../parts/use-keys.ts";
 import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, letIn } from "../task-rows.ts";
+import { type Filter, LOW_SCORE, letIn } from "../task-rows.ts";
 import { AllMatching } from "../tasks/all-matching.tsx";
 import { SPANS } from "../tasks/task-query.ts";
 import { type Position, useRows } from "../tasks/use-rows.ts";
@@ -55,6 +55,17 @@ function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
 /** Agents offered in the filter. In a larger team, the others can be found in the agents' view. */
 const AGENTS_MAX = 200;
 
+/** Links from the table of scores name other scores than the rating. */
+function LowChip({ low, choose }: { readonly low: string | undefined; readonly choose: (low: string | undefined) => void }) {
+  const isOn = low !== undefined;
+  return (
+    <label class={`chip ${isOn ? "is-on" : ""}`}>
+      <input type="checkbox" checked={isOn} onChange={() => choose(isOn ? undefined : RATING_SCORE)} />
+      <Shape tone="bad" /> {isOn && low !== RATING_SCORE ? low : "rated"} below {LOW_SCORE}
+    </label>
+  );
+}
+
 function Filters({ filter }: { readonly filter: Filter }) {
   const seesAll = useSeesAll();
   const { value, error } = useAnswer<{ readonly agents: readonly AgentView[]; readonly total: number }>(
@@ -86,6 +97,7 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <input type="checkbox" checked={filter.refused === true} onChange={() => go({ refused: filter.refused !== true })} />
           <Shape tone={toneOf("refused")} /> only refused
         </label>
+        <LowChip low={filter.low} choose={(low) => go({ low })} />
         {seesAll ? (
           <label class="field">
             <span class="only-read">Agent</span>
@@ -282,7 +294,12 @@ export function TasksView(filter: Filter) {
     if (isFirst && paging.state === "more") readOn();
   });
   const isFiltered =
-    filter.status.length > 0 || filter.refused === true || filter.agent !== "" || filter.q !== "" || (filter.since ?? "") !== "";
+    filter.status.length > 0 ||
+    filter.refused === true ||
+    filter.low !== undefined ||
+    filter.agent !== "" ||
+    filter.q !== "" ||
+    (filter.since ?? "") !== "";
   return (
     <div class="stack is-tight">
       <div class="filters">
