@@ -116,7 +116,7 @@ export const experiment: Experiment = {
   title: "The largest step size that converges",
   asks: "At which step size α does a negotiating team stop converging, and what does the paper's limit α < 1/(2L) protect against?",
   paperSays:
-    "“system convergence to stable coordination patterns when step sizes satisfy α < 1/(2L)”; convergence failures at α ≥ 1/(2L) (from a summary of the paper)",
+    "“system convergence to stable coordination patterns when step sizes satisfy α < 1/(2L)”; convergence failures at α ≥ 1/(2L) (section 3.5)",
   nullHypothesis: "H0: nothing changes at 1/(2L); the boundary is where the theory of the iteration predicts it.",
   negativeControl:
     "Negative control: the growth per round is compared with its formula at every α·L, so a faulty harness would fail; `reject` and `clamp` must stay finite at the same α.",

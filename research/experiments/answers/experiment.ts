@@ -111,7 +111,8 @@ export const experiment: Experiment = {
   name: "answers",
   title: "What several answers gain",
   asks: "Is an answer that combines several agents' answers better than a single agent's, by exact match and by ROUGE-L, and how many calls does it cost?",
-  paperSays: "23 % better logical consistency, measured as ROUGE-L (its baseline, models and references are not stated)",
+  paperSays:
+    "23 % better consistency: 0.89 against 0.72 for agents that take turns without coordination (table 1). That is ROUGE-L of the outputs before and after a hand-off, not against a reference as here",
   nullHypothesis: "H0: an aggregation scores the same as the best single agent.",
   negativeControl: "Negative control: the best agent answers as if it were several agents; every aggregation must gain exactly 0.",
   seeds: { quick: PARTS, default: PARTS, full: PARTS },

@@ -127,7 +127,7 @@ export const experiment: Experiment = {
   title: "What remains after many hand-offs",
   asks: "What share of a conversation's facts does the last agent of a chain see after 1 … 64 hand-offs, with different token budgets, and what makes chains forget?",
   paperSays:
-    "performance degrades beyond 10 agent transitions; 89 % success “for task completion without context loss across agent transitions” (it does not say how it measures loss)",
+    "performance degrades beyond 10 agent transitions; 89 % success “for task completion without context loss across agent transitions”; context decays fast after 7 hand-offs (section 6). It measures context as ROUGE-L of the outputs before and after a hand-off",
   nullHypothesis: "H0: recall at the last hop does not depend on the number of hops.",
   negativeControl:
     "Negative control: the whole transcript and a pipeline without any cause of loss must have recall 1 at every hop; our view must fall below 1 if the facts exceed its budget.",

@@ -121,7 +121,7 @@ export interface Experiment {
   readonly title: string;
   /** The question, in one sentence. */
   readonly asks: string;
-  /** What the paper (its abstract, or a summary of it) claims. */
+  /** What the paper claims, with the section or table. */
   readonly paperSays: string;
   /** H0, and the negative control that would reveal a biased harness. */
   readonly nullHypothesis: string;

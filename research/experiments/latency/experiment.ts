@@ -1,4 +1,5 @@
 /** `experiment latency`: how much faster is a chain of agents if our router chooses each agent, compared with simple rules? */
+
 import { createHash } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import { LOCAL_MODEL_HELP, type ModelChoice, modelChoice } from "../../shared/mo
 import { UsageError } from "../../shared/usage-error.ts";
 import type { Cell, CellRunner, Experiment, Json, Measurement, Plan, PlanOptions, Profile, RunContext } from "../harness/experiment.ts";
 import { recordedLengths } from "./answer-lengths.ts";
+import { measureBestChoice, TEAM_SIZES } from "./best-choice.ts";
 import { type LiveSetting, measureLive } from "./live.ts";
 import { type HopCosts, measurePolicy, policiesOf } from "./measure.ts";
 import { ANSWER_TOKENS, CONTEXT_TOKENS, MODELS, PREFILL_MS_PER_TOKEN } from "./models.ts";
@@ -56,6 +58,7 @@ const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
     realSeedsMax: 20,
   },
 };
+const CHOICE_TASKS: Readonly<Record<Profile, number>> = { quick: 40, default: 1_000, full: 4_000 };
 const LIVE_WEIGHT = 25_000;
 const REAL_STEP_WEIGHT = 2_000;
 
@@ -140,6 +143,16 @@ async function plan({ profile, seeds, flags }: PlanOptions): Promise<Plan> {
       weight: LIVE_WEIGHT,
     };
   });
+  const choices = TEAM_SIZES.flatMap((agents) =>
+    numbers.map(
+      (seed): Cell => ({
+        id: `choice agents ${agents} seed ${seed}`,
+        seed,
+        parameters: { part: "choice", agents, tasks: CHOICE_TASKS[profile] },
+        weight: work([REFERENCE]),
+      }),
+    ),
+  );
   const real = await realPlan(AMOUNTS[profile], numbers, flags);
   const recorded = recordedLengths();
   return {
@@ -147,10 +160,10 @@ async function plan({ profile, seeds, flags }: PlanOptions): Promise<Plan> {
       ...real.configuration,
       ...{ shapes, tasks, live: live as unknown as Json, models: MODELS as unknown as Json, hopCosts: hopCosts() as unknown as Json },
       ...{ contextTokens: CONTEXT_TOKENS, answerTokens: ANSWER_TOKENS, prefillMsPerToken: PREFILL_MS_PER_TOKEN, skills: SKILLS },
-      ...{ capacity: CAPACITY, attemptsMax: ATTEMPTS_MAX, version: 1 },
+      ...{ capacity: CAPACITY, attemptsMax: ATTEMPTS_MAX, version: 2 },
     },
     dataHash: recorded?.dataHash ?? null,
-    cells: [...grid, ...lengths, ...lives, ...real.cells],
+    cells: [...grid, ...lengths, ...choices, ...lives, ...real.cells],
   };
 }
 
@@ -180,6 +193,7 @@ class LatencyRunner implements CellRunner {
       this.#real ??= await RealChains.start(this.#model!.declared);
       return [await this.#real.run(this.#amounts.real, seed, this.#signal)];
     }
+    if (parameters["part"] === "choice") return [measureBestChoice(Number(parameters["agents"]), Number(parameters["tasks"]), seed)];
     if (parameters["part"] === "lengths") return SPREADS.map((speeds) => this.#recorded(seed, speeds));
     const { speeds, skills, load } = parameters as unknown as Pick<Setting, "speeds" | "skills" | "load">;
     const { tasks, shapes } = this.#amounts;
@@ -216,7 +230,8 @@ export const experiment: Experiment = {
   name: "latency",
   title: "What the choice of the agent gains",
   asks: "How much faster does a chain of 2 … 10 agents finish with our router than with simple rules, in pools of 2 … 10 agents, and where does the gain come from?",
-  paperSays: "42 % lower latency; 2 against 10 agents (its baseline, load and unit are not stated)",
+  paperSays:
+    "42 % lower latency: 142 ms against 245 ms for agents that take turns without coordination (table 1). The best agent is chosen 94 times of 100 among few agents, and 61 times among 500 (section 6)",
   nullHypothesis: "H0: the mean time to the end of a task does not depend on how the agents are chosen.",
   negativeControl:
     "Negative control: with identical agents, nothing can be gained over the least loaded one, so the reduction must be 0 within its interval if our hop is not charged.",

@@ -1,7 +1,7 @@
 /** Turns one run of one policy into the numbers of a row. Leaves out the first tasks, because the router has not learned anything yet. */
 import { quantile } from "../../../bench/shared/statistics.ts";
-import { learnedPolicy, oraclePolicy, type Variant } from "./learned-policy.ts";
-import { type Policy, SIMPLE, type SimplePolicy, simplePolicy } from "./policies.ts";
+import { DECLARED, learnedPolicy, oraclePolicy, type Variant } from "./learned-policy.ts";
+import { type Policy, paperPolicy, SIMPLE, type SimplePolicy, simplePolicy } from "./policies.ts";
 import { simulate, type TaskOutcome } from "./simulate.ts";
 import type { Setting, World } from "./world.ts";
 
@@ -19,6 +19,7 @@ export const OURS_FREE = "ours, hop not charged";
 export const OURS_NO_QUEUE = "ours, blind to who waits";
 export const OURS_NO_LOAD = "ours, blind to load";
 export const OURS_NO_SKILL = "ours, blind to skill";
+export const PAPERS = "the paper's rule";
 export const ORACLE = "oracle";
 
 /** The order of a run's numbers in a row. Times are mean milliseconds per task, attempts a mean per task, and `completed` is a share of tasks. */
@@ -51,7 +52,7 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
 export function policiesOf({ speeds, skills }: Setting, isReference: boolean): readonly string[] {
   const isControl = speeds === "equal" && skills === "equal";
   return [
-    ...[...SIMPLE, OURS, OURS_NO_QUEUE, ORACLE],
+    ...[...SIMPLE, PAPERS, OURS, OURS_NO_QUEUE, ORACLE],
     ...(isControl ? [OURS_FREE] : []),
     ...(isReference ? [OURS_NO_LOAD, OURS_NO_SKILL] : []),
   ];
@@ -59,6 +60,7 @@ export function policiesOf({ speeds, skills }: Setting, isReference: boolean): r
 
 function policyOf(name: string, world: World): Policy {
   if ((SIMPLE as readonly string[]).includes(name)) return simplePolicy(name as SimplePolicy, world);
+  if (name === PAPERS) return paperPolicy(world, DECLARED);
   return name === ORACLE ? oraclePolicy(world) : learnedPolicy(world, VARIANTS[name]);
 }
 

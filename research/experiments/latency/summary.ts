@@ -1,9 +1,11 @@
 /** Turns the rows of `experiment latency` into its summary. */
+
 import { mean } from "../../../bench/shared/statistics.ts";
 import { bootstrap, type Estimate, shown } from "../../shared/estimates.ts";
 import type { Check, Row, Summary } from "../harness/experiment.ts";
 import { agreementCaveat, agreementOf } from "./agreement.ts";
-import { OURS, OURS_FREE, OURS_NO_QUEUE } from "./measure.ts";
+import { choiceSentence, choiceTable } from "./best-choice.ts";
+import { OURS, OURS_FREE, OURS_NO_QUEUE, PAPERS } from "./measure.ts";
 import { PAPER, panelsOf } from "./panels.ts";
 import { SIMPLE } from "./policies.ts";
 import { realChecks, realSentence, realTable } from "./real-summary.ts";
@@ -23,7 +25,16 @@ import {
   seedsOf,
   sizesOf,
 } from "./rows.ts";
-import { decompositionTable, lengthsTable, liveTable, percentileTable, reductionTable, sizeTable, variantTable } from "./tables.ts";
+import {
+  decompositionTable,
+  lengthsTable,
+  liveTable,
+  paperTable,
+  percentileTable,
+  reductionTable,
+  sizeTable,
+  variantTable,
+} from "./tables.ts";
 
 /**
  * All policies get the same random numbers, so the interval is narrow enough to show the small loss from learning noise. Only a loss is tolerated, not a gain.
@@ -57,10 +68,19 @@ export function summariseLatency(rows: readonly Row[]): Summary {
       `${plain(range.low)} … ${plain(range.high)} of our router's reduction of mean latency, which depends on the baseline, the load, the pool and the chain. ` +
       `At load 0.6 with equal speeds and mixed skills, the reduction is ${percent(reductionOf(main, bestSimple(main)))} against the best simple rule (${bestSimple(main)}) and ${percent(reductionOf(main, "round robin"))} against round robin; ` +
       `with identical agents, it is ${percent(control.free)} against the least loaded one. ` +
-      worstOf(groups) +
+      `At load 0.6 with equal speeds and mixed skills, the paper's own rule gains ${percent(reductionOf(main, "round robin", PAPERS))} over round robin, and ours ${percent(reductionOf(main, PAPERS))} over the paper's. ` +
+      `${worstOf(groups)} ${choiceSentence(rows)}` +
       (real === undefined ? "" : ` ${realSentence(real)}`),
     tables: [
-      ...[reductionTable(reference), decompositionTable(reference), variantTable(reference), percentileTable(reference), sizeTable(groups)],
+      ...[
+        reductionTable(reference),
+        paperTable(reference),
+        choiceTable(rows),
+        decompositionTable(reference),
+        variantTable(reference),
+        percentileTable(reference),
+        sizeTable(groups),
+      ],
       ...[lengthsTable(lengths), ...(live.length === 0 ? [] : [liveTable(live)]), ...(real === undefined ? [] : [realTable(real)])],
     ],
     checks: [...checksOf(groups, control), ...(real === undefined ? [] : realChecks(real))],
@@ -68,7 +88,7 @@ export function summariseLatency(rows: readonly Row[]): Summary {
       description:
         "Bars: reduction of mean latency by our router against each baseline at load 0.6, by what is mixed among the agents. " +
         "Lines: mean latency of policies against load, pool and chain with mixed speeds and skills.",
-      caption: `Simulated models (published first-token times and token counts), virtual time, ${seeds} seeds, the same random numbers for all policies. Our router's latency includes a hop of ${mean(seedsOf(main, OURS, "hopMs").map((hop, i) => hop / seedsOf(main, OURS, "attempts")[i]!)).toFixed(1)} ms per attempt. The paper's baseline is unknown, so no bar shows its figure.`,
+      caption: `Simulated models (published first-token times and token counts), virtual time, ${seeds} seeds, the same random numbers for all policies. Our router's latency includes a hop of ${mean(seedsOf(main, OURS, "hopMs").map((hop, i) => hop / seedsOf(main, OURS, "attempts")[i]!)).toFixed(1)} ms per attempt. Round robin is nearest to the paper's baseline, but its conversations are not published.`,
       panels: panelsOf(groups),
     },
     figures: {
@@ -166,6 +186,7 @@ function caveatsOf(live: readonly LiveRun[]): readonly string[] {
     "The best simple rule of a setting is the one with the lowest mean over the same seeds. This favours that rule, so our reduction against it is too small rather than too large. The interval does not include the uncertainty of this selection.",
     "All prices are 0, so the router's cost term has no effect; neither has affinity, because the steps name a skill. Every agent declares the same quality for every skill. The first 20 % of the tasks are left out.",
     "If no agent is free, least loaded, JSQ(2), speed only and our router choose again when one becomes free (the product's waiting queue); random, round robin and static keep their choice. Speed only knows the true mean times and counts waiting steps. The oracle is our router with the true values.",
+    "The paper's rule keeps its average of successes by skill, and takes the share of busy places as its utilisation. The paper does not say how it found the best agent. Among 1,000 agents, the next best is within 0.001 of it, which no number of ratings here could show.",
     agreementCaveat(live),
   ];
 }

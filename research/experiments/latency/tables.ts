@@ -1,8 +1,9 @@
 /** The tables of `experiment latency`. */
+
 import { type Estimate, shown } from "../../shared/estimates.ts";
 import type { Table } from "../harness/experiment.ts";
 import { agreementOf } from "./agreement.ts";
-import { type Metric, ORACLE, OURS, OURS_NO_LOAD, OURS_NO_QUEUE, OURS_NO_SKILL } from "./measure.ts";
+import { type Metric, ORACLE, OURS, OURS_NO_LOAD, OURS_NO_QUEUE, OURS_NO_SKILL, PAPERS } from "./measure.ts";
 import { SIMPLE } from "./policies.ts";
 import {
   bestSimple,
@@ -51,6 +52,25 @@ export function reductionTable(groups: readonly Group[]): Table {
   };
 }
 
+export function paperTable(groups: readonly Group[]): Table {
+  return {
+    title: `The paper's own rule (equation 6), beside round robin, which is nearest to its baseline; ${AT}; simulated models, virtual time`,
+    columns: [
+      "setting",
+      "round robin, s",
+      `${PAPERS}, s`,
+      "ours, s",
+      `${PAPERS} against round robin [95 %]`,
+      `ours against ${PAPERS} [95 %]`,
+    ],
+    rows: groups.map((group) => [
+      nameOf(group),
+      ...["round robin", PAPERS, OURS].map((name) => seconds(meanOf(group, name))),
+      ...[percent(reductionOf(group, "round robin", PAPERS)), percent(reductionOf(group, PAPERS))],
+    ]),
+  };
+}
+
 export function sizeTable(groups: readonly Group[]): Table {
   const sized = groups.filter(({ load, skills }) => load === 0.6 && skills === "mixed");
   return {
@@ -73,7 +93,7 @@ export function percentileTable(groups: readonly Group[]): Table {
     rows: groups
       .filter(({ load }) => load === 0.6)
       .flatMap((group) =>
-        [...new Set([OURS, bestSimple(group), "round robin", ORACLE])].map((name) => [
+        [...new Set([OURS, bestSimple(group), "round robin", PAPERS, ORACLE])].map((name) => [
           ...[nameOf(group), name],
           ...(["meanMs", "p50Ms", "p95Ms", "p99Ms"] as const).map((metric: Metric) => seconds(meanOf(group, name, metric))),
           ...[meanOf(group, name, "attempts").toFixed(2), plain(meanOf(group, name, "completed"))],

@@ -97,8 +97,7 @@ export const experiment: Experiment = {
   name: "memory",
   title: "How much memory an agent costs",
   asks: "How much memory does a cluster use with 100 … 1,000 active agents and with 10,000 registered ones, how much does one more agent add, and does throughput grow with the number of agents?",
-  paperSays:
-    "76.5 GB memory for 1,000 concurrent agents, exhaustion beyond; near-linear scaling up to 500 agents (from a summary of the paper)",
+  paperSays: "2.3, 8.7, 15.4, 42.8 and 76.5 GB for 10, 50, 100, 500 and 1,000 concurrent agents (table 2)",
   nullHypothesis: "H0: one more agent adds nothing to the cluster's resident memory, and throughput does not grow with agents.",
   negativeControl:
     "Negative control: throughput is compared with what the same steps could reach if hand-offs took no time, which no run may exceed; every conversation must have completed all of its steps.",

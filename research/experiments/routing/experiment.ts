@@ -132,7 +132,7 @@ export const experiment: Experiment = {
   name: "routing",
   title: "Which agent gets a sentence",
   asks: "How many sentences of real people reach the right agent, and what does the choice cost beside a triage agent that reads every message?",
-  paperSays: "tasks are routed to agents by their capabilities (its abstract has no figure for the choice)",
+  paperSays: "tasks are routed to agents by their capabilities and their load (section 3.4). It has no rule for texts",
   nullHypothesis: "H0: the built-in vectors choose no better than hashed letters.",
   negativeControl: "Negative control: an agent drawn by lot must be right as often as one divided by the number of agents.",
   seeds: { quick: 2, default: PARTS, full: PARTS },

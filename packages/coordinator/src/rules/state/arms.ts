@@ -18,7 +18,7 @@ import type { StateReader } from "./state-reader.ts";
 
 /** Enough for two versions, so that a rollback finds what was learned. */
 const ARMS_KEPT = 2 * (VARIANTS_MAX + 1);
-/** More neighbours would add nothing, because together they count like 16 scores. */
+/** More neighbours would add nothing, because together they count like 8 scores. */
 const OPINIONS_KEPT = 32;
 
 export function variantsOf(tx: StateReader, agent: string): VariantsRecord {

@@ -17,8 +17,8 @@ export interface Belief {
 const VARIANCE = 0.2;
 /** Before any score, a variant is believed to be as good as the others, as firmly as by this many scores. */
 const ALONE = 8;
-/** The neighbours count like at most this many scores of one's own. */
-const NEIGHBOURS = 16;
+/** The neighbours count like at most this many scores of one's own. With 16, agents follow each other's luck. */
+const NEIGHBOURS = 8;
 /** The weights of a step add up to 1, so L is at most 2. This is below 1/(2L). */
 export const ALPHA = 0.24;
 const ROUNDS = 4;
@@ -82,7 +82,7 @@ const QUANTILES = [-1.732, -1.15, -0.812, -0.549, -0.319, -0.105, 0.105, 0.319, 
 
 /** Proportional to each one's chance of being the best. */
 function chancesOf(beliefs: readonly Belief[]): readonly number[] {
-  const widths = beliefs.map((belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + Math.max(ALONE, trustOf(belief)))));
+  const widths = beliefs.map((belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + ALONE)));
   return beliefs.map(({ gain }, k) => {
     let chance = 0;
     for (const quantile of QUANTILES) {
