@@ -12,7 +12,7 @@ import {
   type ScoreTools,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
-import { testConversation } from "../../packages/agent-worker/src/testing.ts";
+import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { outcomeView } from "../../packages/coordinator/src/api/views/score-view.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -174,6 +174,7 @@ it("a test runs scores only if it asks for them", async () => {
   expect((await chat.say("Refund")).scores).toEqual({ paid: { score: 1 }, polite: { score: 0.5, reason: "curt" } });
   expect(JSON.parse(chat.modelRequests.at(-1)?.prompt.match(/^\{.*\}/)?.[0] ?? "")).toMatchObject({ input: "Refund", output: "Done." });
   expect(chat.warnings).toEqual([]);
+  expect(await runStep(team, "clerk", { input: "Refund", model })).toMatchObject({ output: "Done.", modelRequests: [{}, {}] });
 });
 
 it("runScores needs no cluster", async () => {

@@ -111,6 +111,17 @@ describe("a team with variants", () => {
     expect((await desk.variants())["bad"]).toMatchObject({ state: "stopped", scored: 10 });
   });
 
+  it("counts 0 for the variant of an agent that was replaced, however good the answer is", async () => {
+    const usual = { ...agent("clerk", () => Promise.reject(new Error("no such model"))), capabilities: { help: 1 } };
+    const desk = new Desk(teamWith({ failover: true, agents: [usual, { ...agent("spare"), capabilities: { help: 0.1 } }] }));
+    const task = desk.say("c", "hello", { requires: { help: 1 } });
+    await desk.settle(task);
+    desk.rate(task, 1);
+    const means = async (of: string) => Object.values(await desk.variants(of)).flatMap(({ score }) => score?.mean ?? []);
+    expect([await means("clerk"), await means("spare")]).toEqual([[0], [1]]);
+    expect(desk.state.step(task, 1)).toMatchObject({ agent: "spare", routing: { replaces: ["clerk"] } });
+  });
+
   it("stops a variant below the team's floor, or above its cost", async () => {
     const low = new Desk(teamWith({ variants: { bad: VARIANTS.bad }, variantLimits: { scoreMin: 0.9 } }));
     await low.serve(150, { plain: 0.3, bad: 0.3 });

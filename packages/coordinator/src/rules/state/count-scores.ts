@@ -12,7 +12,7 @@ import { keys } from "./keys.ts";
 import type { TaskRecord } from "./records.ts";
 import { NO_TRIAL, type OutcomeRecord, type Subject } from "./score-records.ts";
 import type { StateReader } from "./state-reader.ts";
-import { placeOf, versionOfTask } from "./version-choice.ts";
+import { placeOf, rootOf, versionOfTask } from "./version-choice.ts";
 
 /** The means that a conversation keeps. A long one meets ever new versions. */
 const MEANS_KEPT = 256;
@@ -40,6 +40,14 @@ export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeR
   app.tx.put(keys.outcome(task.id), { ...outcome, counted });
 }
 
+/** The good work of another agent must not hide that this one's variant fails. */
+export function countReplaced(app: Application, task: TaskRecord, agent: string): void {
+  const root = rootOf(app.tx, task);
+  const outcome = app.tx.outcome(root.id);
+  if (outcome === undefined) return;
+  putOutcome(app, root, { ...outcome, draws: outcome.draws.map((draw) => (draw.agent === agent ? { ...draw, isReplaced: true } : draw)) });
+}
+
 function valuesOf(app: Application, task: TaskRecord, outcome: OutcomeRecord): OutcomeRecord["counted"] {
   const values: (readonly [Subject, number])[] = [];
   const version = versionOfTask(app.tx, task);
@@ -47,10 +55,10 @@ function valuesOf(app: Application, task: TaskRecord, outcome: OutcomeRecord): O
     const value = scoreOf(outcome, name);
     if (value !== undefined && version !== undefined) values.push([["version", version, name, sinceOfVersion(app, version)], value]);
   }
-  for (const { agent, variant, since, from } of outcome.draws) {
+  for (const { agent, variant, since, from, isReplaced } of outcome.draws) {
     // Nobody rates a task without an answer. So a variant that makes tasks fail would never be stopped.
     const isZero = hasFailed(task) && (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
-    const value = scoreOf(outcome, from) ?? (isZero ? 0 : undefined);
+    const value = isReplaced === true ? 0 : (scoreOf(outcome, from) ?? (isZero ? 0 : undefined));
     if (value !== undefined) values.push([["agent", agent, variant, since], value]);
   }
   return values;

@@ -6,9 +6,11 @@
  * - R2: An agent that has called anything but a model since it got the task is not replaced, because the other one could call it again.
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
+
 import { type AgentManifest, effectKind, ROUTING_AGENT, type RoutingDecision, type TaskError, withoutTexts } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { ableAgents, neededSkills } from "./candidates.ts";
+import { countReplaced } from "./count-scores.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -30,6 +32,7 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
   const replaces = [...(failed.routing.replaces ?? choice.replaces ?? []), manifest.name];
   const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
   if (agent === undefined) return undefined;
+  countReplaced(app, task, manifest.name);
   // The other agent must not get this one's answers.
   for (const effect of tx.effects(task.id, step.n, 0))
     if (effect.outcome !== null && effectKind(effect).work === "model")

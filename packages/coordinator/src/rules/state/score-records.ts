@@ -24,6 +24,8 @@ export interface Draw {
   readonly since: number;
   /** The score that it learns from. */
   readonly from: string;
+  /** Only in a task: the agent has failed for good, and another one took over. */
+  readonly isReplaced?: true;
 }
 
 /** Whose evidence a score belongs to: the score of a version, or the variant of an agent. */
