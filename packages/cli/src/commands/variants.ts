@@ -1,6 +1,6 @@
 /** `triad variants` shows what the agents have learned about their variants, and stops and starts them. `triad scores` shows the scores by version. */
 import type { AgentVariantsView, VariantView } from "@triad/client";
-import { duration, intervalWords, TriadError, usd } from "@triad/protocol/words";
+import { duration, intervalWords, RATING_SCORE, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -54,7 +54,9 @@ function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsV
       : [`${name} was stopped: ${stopped.reason}. To start it anew: ${hint(`variants start ${name} --agent ${agent}`)}`],
   );
   const shown = table(COLUMNS, rows, { optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"] });
-  return [`${styled("bold", agent)} learns from ${learnsFrom}`, shown, ...reasons].join("\n");
+  return [`${styled("bold", agent)} learns from ${learnsFrom === RATING_SCORE ? "people's ratings" : learnsFrom}`, shown, ...reasons].join(
+    "\n",
+  );
 }
 
 function stateOf({ state }: VariantView): string {
