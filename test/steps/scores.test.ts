@@ -141,6 +141,21 @@ describe("a score", () => {
     expect(cluster.state.meta().scorings).toBe(0);
   });
 
+  it("uses neither the money nor the places of a space", async () => {
+    const gate = Promise.withResolvers<void>();
+    const generate = () => gate.promise.then(() => ({ text: '{"reason":"","score":1}', tokensIn: 1_000_000, tokensOut: 0 }));
+    const polite = { judge: "Polite?", model: "openai:judge", price: { inputUsdPerMillion: 5, outputUsdPerMillion: 0 } };
+    const cluster = new SmallCluster(teamWith({ scores: { polite } }), async () => ({ label: "judge", generate, stream: generate }));
+    cluster.apply({ type: "LimitSpace", space: "acme", limits: { steps: 1, usdPerMonth: 1 } });
+    for (const id of ["a@acme", "b@acme"]) {
+      cluster.open(id, "hello");
+      await cluster.settle(id);
+    }
+    gate.resolve();
+    expect(await scored(cluster, "b@acme")).toMatchObject({ polite: { score: 1 } });
+    expect(cluster.state.space("acme")?.month.usd).toBe(0);
+  });
+
   it("can't be asked for by name", () => {
     const cluster = new SmallCluster(teamWith({ scores: { fine: () => 1 } }));
     expect(() => cluster.open("t", "hello", { to: "triad-scorer" })).toThrow(/has no agent/);

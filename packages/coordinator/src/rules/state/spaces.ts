@@ -67,10 +67,10 @@ export function chargeSpace({ tx, at }: Pick<Application, "tx" | "at">, space: s
   tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
 }
 
-/** Whether the task's next step waits, because its space has spent the money of this month. Undoing must not wait for that. */
-export function waitsForMoney(tx: StateReader, { id, undoing }: TaskRecord, at: number): boolean {
+/** Whether the task's next step waits, because its space has spent the money of this month. Undoing and scores must not wait for that. */
+export function waitsForMoney(tx: StateReader, { id, undoing, scores }: TaskRecord, at: number): boolean {
   const space = spaceOf(id);
-  const most = space === "" || undoing !== undefined ? undefined : tx.space(space)?.limits.usdPerMonth;
+  const most = space === "" || (undoing ?? scores) !== undefined ? undefined : tx.space(space)?.limits.usdPerMonth;
   return most !== undefined && isSpent(spaceAt(tx, space, at).month.usd, most);
 }
 

@@ -2,7 +2,17 @@
  * Sums steps, errors and costs by day, space, agent and model. The sums outlive the tasks. A model call counts when its result is recorded, so those of
  * failed and cancelled tasks count too, and none counts twice. Above TALLIES_KEPT, the oldest sums are removed.
  */
-import { type CallPaid, type EffectDone, effectKind, limits, modelName, type StepFinished, spaceOf, type UsageSums } from "@triad/protocol";
+import {
+  type CallPaid,
+  type EffectDone,
+  effectKind,
+  limits,
+  modelName,
+  SCORING_AGENT,
+  type StepFinished,
+  spaceOf,
+  type UsageSums,
+} from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { journalOf } from "./journal.ts";
 import { keys } from "./keys.ts";
@@ -68,7 +78,8 @@ function addUsage(app: Application, task: string, member: Pick<Member, "agent">,
   if (rehearsal) return;
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
-  chargeSpace(app, space, sums.costUsd);
+  // The team wants the scores, so its judges must not use up a customer's money.
+  if (member.agent !== SCORING_AGENT || tx.task(task)?.scores === undefined) chargeSpace(app, space, sums.costUsd);
   const agent = member.agent ?? "";
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;
