@@ -27,7 +27,8 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
     done(await (await load()).runSpacesList(options)),
   );
   client(spaces.command("limit").description("set all limits of a space; those that are not given are removed").argument("<name>", "space"))
-    .option("--tasks <n>", "unfinished tasks at a time, without those that wait for a person")
+    .option("--tasks <n>", "unfinished tasks at a time")
+    .option("--active-tasks <n>", "the same, without those that wait for a person")
     .option("--steps <n>", "steps that run at a time; further ones wait")
     .option("--tasks-per-minute <n>", "new tasks a minute")
     .option("--usd-per-month <usd>", "cost in a calendar month, by the prices that agents declare")

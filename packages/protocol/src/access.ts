@@ -8,9 +8,8 @@ import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "./limits.ts";
 import { id, list, optional, type Shape, text, token, whole } from "./schema-parts.ts";
 
 export const spaceLimitsSchema = z.strictObject({
-  tasks: optional(
-    z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time, without those that wait for a person."),
-  ),
+  tasks: optional(z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time.")),
+  activeTasks: optional(z.number().int().min(0).max(OPEN_TASKS_MAX).describe("The same, without those that wait for a person.")),
   steps: optional(
     z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Steps that run at a time, also those of called tasks. Further steps wait."),
   ),

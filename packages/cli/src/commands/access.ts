@@ -77,16 +77,16 @@ const limitOf = (limit: number | undefined, shown: (value: number) => string = S
 
 const cellsOf = ({ space, tasks, usdThisMonth, limits, waiting = 0, steps = 0, queued = 0, queuedSince }: SpaceView): readonly string[] => [
   space,
-  `${tasks - waiting}${limitOf(limits.tasks)}`,
+  `${tasks}${limitOf(limits.tasks)}`,
   limits.tasksPerMinute === undefined ? "" : `${limits.tasksPerMinute}`,
   `${usd(usdThisMonth)}${limitOf(limits.usdPerMonth, usd)}`,
-  `${waiting}`,
+  `${tasks - waiting}${limitOf(limits.activeTasks)}`,
   `${steps}${limitOf(limits.steps)}`,
   `${queued}`,
   queuedSince === undefined ? "" : duration(Math.max(0, Date.now() - Date.parse(queuedSince))),
 ];
 
-const SPACE_COLUMNS = ["SPACE", "TASKS", "NEW A MINUTE", "THIS MONTH", "FOR PEOPLE", "STEPS", "QUEUED", "OLDEST WAIT"];
+const SPACE_COLUMNS = ["SPACE", "TASKS", "NEW A MINUTE", "THIS MONTH", "ACTIVE", "STEPS", "QUEUED", "OLDEST WAIT"];
 
 export async function runSpacesList(flags: Flags): Promise<number> {
   const spaces = await (await connectCluster(flags)).spaces();
@@ -98,18 +98,20 @@ export async function runSpacesList(flags: Flags): Promise<number> {
 
 interface LimitFlags extends Flags {
   readonly tasks?: string;
+  readonly activeTasks?: string;
   readonly steps?: string;
   readonly tasksPerMinute?: string;
   readonly usdPerMonth?: string;
 }
 
 export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<number> {
-  const { tasks, steps, tasksPerMinute, usdPerMonth } = flags;
+  const { tasks, activeTasks, steps, tasksPerMinute, usdPerMonth } = flags;
   const dollars = Number(usdPerMonth);
   if (usdPerMonth !== undefined && !(usdPerMonth.trim() !== "" && dollars >= 0))
     throw new TriadError("TRIAD_USAGE", `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`);
   const limits = {
     ...(tasks === undefined ? {} : { tasks: taken("--tasks", parseWhole(tasks, 0, 65_536)) }),
+    ...(activeTasks === undefined ? {} : { activeTasks: taken("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
     ...(steps === undefined ? {} : { steps: taken("--steps", parseWhole(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined ? {} : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),

@@ -70,9 +70,9 @@ describe("a paid call", () => {
 });
 
 describe("a task that waits", () => {
-  it("for a person leaves its place in the space's limit, also if the agent that it called asks", () => {
+  it("for a person leaves its place among the space's active tasks, also if the agent that it called asks", () => {
     const state = ready();
-    state.one({ type: "LimitSpace", space: "acme", limits: { tasks: 1 } }, AT);
+    state.one({ type: "LimitSpace", space: "acme", limits: { activeTasks: 1 } }, AT);
     open(state, "lead@acme");
     call(state, "lead@acme", "clerk@acme");
     expect(open(state, "chat@acme")).toBe("TRIAD_SPACE_LIMIT");
@@ -80,6 +80,9 @@ describe("a task that waits", () => {
     expect(shareOf(state, "acme")).toEqual({ open: 2, resting: 2, bytes: 0, forPeople: 1, scorings: 0 });
     const index = LiveIndex.of(state);
     expect([index.workingTasks().size, index.open.size, index.open.asking]).toEqual([0, 2, 1]);
+    state.one({ type: "LimitSpace", space: "acme", limits: { tasks: 1 } }, AT);
+    expect(open(state, "chat@acme")).toBe("TRIAD_SPACE_LIMIT");
+    state.one({ type: "LimitSpace", space: "acme", limits: { activeTasks: 1 } }, AT);
     expect(open(state, "later@acme", { startAt: 9_000 })).toBeUndefined();
     expect(open(state, "chat@acme")).toBe("TRIAD_SPACE_LIMIT");
     const verdict = { kind: "done", value: "true" } as const;

@@ -33,8 +33,10 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
   if (space === "") return undefined;
   const { limits, tasks, minute, month } = spaceAt(tx, space, at);
   const stop = (message: string, details: object): CommandResult => refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
-  if (limits.tasks !== undefined && tasks - shareOf(tx, space).forPeople >= limits.tasks)
+  if (limits.tasks !== undefined && tasks >= limits.tasks)
     return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
+  if (limits.activeTasks !== undefined && tasks - shareOf(tx, space).forPeople >= limits.activeTasks)
+    return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, { activeTasks: limits.activeTasks });
   if (limits.tasksPerMinute !== undefined && minute.tasks >= limits.tasksPerMinute) {
     const retryAt = minute.from + MINUTE_MS;
     return stop(`may open ${limits.tasksPerMinute} tasks a minute`, { tasksPerMinute: limits.tasksPerMinute, retryAt });

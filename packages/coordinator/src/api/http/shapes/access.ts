@@ -62,7 +62,7 @@ export const spaceView = z
     limits: z.object(spaceLimitsSchema.shape),
     tasks: whole.describe("Unfinished tasks now."),
     usdThisMonth: z.number().describe("Cost of its calls of models in this calendar month (UTC)."),
-    waiting: optional(whole).describe("How many of `tasks` wait for a person. They don't count against its limit."),
+    waiting: optional(whole).describe("How many of `tasks` wait for a person. They don't count against `activeTasks`."),
     webhook: optional(z.string()).describe("The origin of its own address for webhooks."),
     steps: optional(whole).describe("Steps that run now."),
     queued: optional(whole).describe("Tasks whose next step waits for a place, or for a limit of the space."),
