@@ -7,6 +7,7 @@
 
 import type { z } from "zod";
 import * as access from "../../packages/coordinator/src/api/http/shapes/access.ts";
+import * as files from "../../packages/coordinator/src/api/http/shapes/files.ts";
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
 import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
 import * as requests from "../../packages/coordinator/src/api/http/shapes/requests.ts";
@@ -44,9 +45,17 @@ interface Definition {
 }
 const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as Definition;
 
-const schemas = Object.entries({ ...access, ...scores, ...tasks, ...team, ...observer, ...reports, ...requests, taskFilter } as Readonly<
-  Record<string, z.ZodType>
->)
+const schemas = Object.entries({
+  ...access,
+  ...files,
+  ...scores,
+  ...tasks,
+  ...team,
+  ...observer,
+  ...reports,
+  ...requests,
+  taskFilter,
+} as Readonly<Record<string, z.ZodType>>)
   .filter(([name]) => !name.endsWith("Schema"))
   .sort(([a], [b]) => (a < b ? -1 : 1));
 /** A schema with another description has the same definition. */

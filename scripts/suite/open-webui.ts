@@ -158,9 +158,9 @@ async function withInstructions(window: ChatWindow): Promise<void> {
   await window.chat("a picture", "triad", async () => {
     await window.say("find Bob", "Bob flies");
     await window.attach("dot.png", "image/png", PICTURE);
-    await window.say("look", "can't read pictures");
+    await window.say("look", "look");
     await window.say("again", "calls: 1");
-    await window.hasRun(2, 1);
+    await window.hasRun(3, 1);
   });
   await window.chat("a document", "triad", async () => {
     await window.attach("ticket.txt", "text/plain", Buffer.from("\nkumquat\n"));

@@ -11,6 +11,7 @@ import { judges } from "./judges.ts";
 import { mcpConformance } from "./mcp-conformance.ts";
 import { openWebUi } from "./open-webui.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
+import { withBucket } from "./seaweedfs.ts";
 import { realModel, tarballs } from "./tarballs.ts";
 
 const lint: Part = {
@@ -38,7 +39,7 @@ function readJson(file: string): unknown {
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions", "dashboard-rounds"].map(
+const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions", "dashboard-rounds", "dashboard-team", "files"].map(
   (name) => `test/integration/${name}.test.ts`,
 );
 
@@ -127,6 +128,13 @@ const released: Part = {
   },
 };
 
+const bucket: Part = {
+  name: "bucket",
+  does: "only if named: runs the tests of files against SeaweedFS; needs its program `weed` on the PATH",
+  onRequest: true,
+  run: (root) => withBucket((address) => vitest(root, ["processes"], ["test/integration/files.test.ts"], { TESTS_BUCKET: address })),
+};
+
 export const PARTS: readonly Part[] = [
   types,
   lint,
@@ -138,6 +146,7 @@ export const PARTS: readonly Part[] = [
   mutants,
   experiments,
   released,
+  bucket,
   judges,
   frameworks,
   chatExample,

@@ -32,7 +32,7 @@ export interface AgentDefinition
   readonly changes?: ReadonlyMap<string, AgentChange>;
 }
 
-export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
+export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs"> {
   readonly name: string;
   readonly skills: readonly string[];
   readonly negotiation: NegotiationManifest;

@@ -58,6 +58,11 @@ export interface TeamConfig {
   readonly description?: string;
   /** In these protocols, a client that closes its connection before the answer cancels its task. Default: in none. */
   readonly cancelOnDisconnect?: readonly ClientProtocol[];
+  /**
+   * The team remembers each user: facts whose names begin with `user:`, and earlier messages for `turn.recall`. `retention` says for how long, such as "30d".
+   * Default: 90 days. Turn it on only if your server sets `user`, and not the user's own browser.
+   */
+  readonly memory?: boolean | { readonly retention: number | string };
   /** For agents that name no model, like `price` and `limits`. */
   readonly model?: Models;
   readonly price?: Price;

@@ -207,6 +207,11 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
     return this.reader.read(conversation, from, to);
   }
 
+  async ask(request: Parameters<TranscriptReader["ask"]>[0]): ReturnType<TranscriptReader["ask"]> {
+    if (this.reader === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
+    return this.reader.ask(request);
+  }
+
   async readBody(body: StoredBody): Promise<string> {
     if (this.reader === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
     return this.reader.readBody(body);

@@ -37,6 +37,7 @@ class Bench {
       turns: { enter: () => ({ call: 1, begun: Promise.resolve() }), leave: () => undefined },
       reader: {
         read: async (_conversation, from, to) => this.pages.slice(from - 1, to),
+        ask: () => Promise.reject(new Error("nobody was to be asked")),
         readBody: async ({ ref }) => `whole ${ref}`,
       },
       broken: (error) => void this.broken.push(error),

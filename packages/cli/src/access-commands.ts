@@ -31,6 +31,7 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
     .option("--active-tasks <n>", "the same, without those that wait for a person")
     .option("--steps <n>", "steps that run at a time; further ones wait")
     .option("--tasks-per-minute <n>", "new tasks a minute")
+    .option("--file-mib <n>", "all its files together, in MiB (default: 10240)")
     .option("--usd-per-month <usd>", "cost in a calendar month, by the prices that agents declare")
     .action(async (name: string, options) => done(await (await load()).runSpacesLimit(name, options)));
   client(spaces.command("webhook").description("give a space its own address for webhooks, and print its new secret once"))
@@ -60,4 +61,8 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
   whose(personal.command("delete").description("remove it now; tasks must have ended")).action(async (options) =>
     done(await (await import("./commands/personal-data.ts")).runDataDelete(options)),
   );
+  const files = program.command("files").description("read the files of tasks");
+  client(files.command("get").description("save a file of a task").argument("<id>", "file id, as `tasks show` prints it"))
+    .requiredOption("--out <file>", "where to save it")
+    .action(async (id: string, options) => done(await (await import("./commands/files.ts")).runFilesGet(id, options)));
 }

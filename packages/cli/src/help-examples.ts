@@ -69,6 +69,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "spaces list": ["triad spaces list", "triad spaces list --json"],
   "spaces webhook": ["triad spaces webhook acme https://acme.example/hook", "triad spaces webhook acme --remove"],
   "spaces limit": ["triad spaces limit acme --tasks 50 --tasks-per-minute 600 --usd-per-month 200"],
+  files: ["triad files get ID --out invoice.pdf"],
+  "files get": ["triad files get ID --out invoice.pdf"],
   data: ["triad data export --user ada", "triad data delete --user ada"],
   "data export": ["triad data export --user ada", "triad data export --conversation chat-7"],
   "data delete": ["triad data delete --user ada", "triad data delete --conversation chat-7"],

@@ -239,6 +239,7 @@ function addMemberCommands(program: Command, done: Done): void {
 function addWorkCommands(program: Command, done: Done): void {
   withLabels(client(program.command("submit").description("submit a task and print its answer").argument("<text>", "the input")), "note")
     .option("--conversation <id>", "continue this conversation")
+    .option("--file <path>", "a picture or a document that comes with the input; may be repeated", collect)
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .addOption(
       new Option("--strategy <kind>", "whether one agent or an ensemble answers").choices(["single", "ensemble"]).default("single"),

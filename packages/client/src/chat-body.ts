@@ -1,33 +1,17 @@
 /** Keeps of a page's request only what the server allows. Anybody can write the body, so it must not choose the person, an agent or instructions. */
+import { parsedChat } from "./chat-uploads.ts";
 
 /** The name by which a request leaves the choice of the agent to the team. */
 export const TEAM = "triad";
 
-interface PageBody {
-  readonly id?: unknown;
-  readonly messages?: unknown;
-  readonly trigger?: unknown;
-  readonly messageId?: unknown;
-  readonly model?: unknown;
-}
-
 /** Returns the body for the coordinator, or the answer that refuses the request. @param agents the first one is the default */
 export function allowedBody(bytes: ArrayBuffer | undefined, agents: readonly string[]): string | Response {
-  const { id, messages, trigger, messageId, model = agents[0] } = parsed(bytes) ?? {};
+  const { id, messages, trigger, messageId, model = agents[0] } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
   if (!Array.isArray(messages)) return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
   if (!messages.every(isOfChat)) return refusal(403, "TRIAD_FORBIDDEN", "A page can send only messages of the user and the assistant.");
   if (typeof model !== "string" || !agents.some((agent) => agentIn(agent) === agentIn(model)))
     return refusal(403, "TRIAD_FORBIDDEN", "This page may not ask this agent. Its server lists the allowed ones in `agents`.");
   return JSON.stringify({ id, messages, trigger, messageId, model });
-}
-
-function parsed(bytes: ArrayBuffer | undefined): PageBody | null {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes)) as PageBody | null;
-  } catch {
-    // The caller refuses it.
-    return null;
-  }
 }
 
 const isOfChat = (message: { readonly role?: unknown } | null): boolean => message?.role === "user" || message?.role === "assistant";

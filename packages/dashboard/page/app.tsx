@@ -27,6 +27,7 @@ import { OverviewView } from "./views/overview.tsx";
 import { TasksView } from "./views/tasks.tsx";
 import { TryView } from "./views/try.tsx";
 import { UsageView } from "./views/usage.tsx";
+import { UserView } from "./views/user.tsx";
 
 interface Place {
   readonly name: string;
@@ -42,7 +43,7 @@ const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try"] };
 const PLACES: readonly Place[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
   INBOX,
-  { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation"] },
+  { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation", "user"] },
   AGENTS,
   { name: "Usage", key: "u", href: hrefs.usage(), views: ["usage"] },
   HISTORY,
@@ -78,6 +79,7 @@ function useRoute(): Route {
 function titleOf(route: Route): string {
   if (route.view === "conversation") return route.id;
   if (route.view === "agent") return route.name;
+  if (route.view === "user") return route.user;
   if (route.view === "log") return `Log of ${route.id}`;
   if (route.view === "experiments") return "Experiments";
   return PLACES.find(({ views }) => views.includes(route.view))?.name ?? "Page not found";
@@ -118,6 +120,8 @@ function viewOf(route: Route): ComponentChildren {
       );
     case "conversation":
       return <ConversationView key={route.id} id={route.id} task={route.task} step={route.step} />;
+    case "user":
+      return <UserView key={`${route.space} ${route.user}`} user={route.user} space={route.space} />;
     case "agents":
       return <AgentsView />;
     case "agent":

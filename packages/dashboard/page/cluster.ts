@@ -11,6 +11,8 @@ import { Store } from "./store.ts";
 const ANSWER_MS = 10_000;
 /** Enough for a body of some megabytes over a slow connection. */
 const BODY_MS = 30_000;
+/** An upload may be as slow as 100 KB a second. */
+const UPLOAD_BYTES_PER_MS = 100;
 /** How often all coordinators are tried before a request fails. */
 const ROUNDS = 3;
 const PAUSE_MS = 400;
@@ -50,6 +52,7 @@ const isElsewhere = (status: number): boolean => status >= 500 && status !== 501
 
 export interface Ask {
   readonly method?: "GET" | "POST" | "DELETE";
+  /** A Blob is sent as it is, everything else as JSON. */
   readonly body?: unknown;
   readonly signal?: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;
@@ -76,10 +79,10 @@ async function firstAnswer<T>(path: string, options: Ask, take: (answer: Respons
       method,
       headers: {
         ...(sent === undefined ? {} : { authorization: `Bearer ${sent}` }),
-        ...(body === undefined ? {} : { "content-type": "application/json" }),
+        ...(body === undefined || body instanceof Blob ? {} : { "content-type": "application/json" }),
         ...headers,
       },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      ...(body === undefined ? {} : { body: body instanceof Blob ? body : JSON.stringify(body) }),
     };
     const answer = await attemptAt(`${url}${path}`, init, signal, take);
     if (answer !== undefined && "taken" in answer) return answer.taken;
@@ -110,7 +113,7 @@ async function attemptAt<T>(
 ): Promise<Attempt<T> | undefined> {
   const late = new AbortController();
   const giveUp = (): void => late.abort();
-  let timer = setTimeout(giveUp, ANSWER_MS);
+  let timer = setTimeout(giveUp, ANSWER_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0));
   const signal = given === undefined ? late.signal : AbortSignal.any([given, late.signal]);
   try {
     const answer = await fetch(url, { ...init, signal, cache: "no-store" });

@@ -1,4 +1,5 @@
 /** Parses and builds the address after `#`: a view with its parameters. A view's settings are stored only there. Pure. */
+import { spaceOf } from "@triad/protocol/words";
 
 export type Route =
   | { readonly view: "overview" }
@@ -12,6 +13,7 @@ export type Route =
       readonly low?: string;
     }
   | { readonly view: "conversation"; readonly id: string; readonly task: string; readonly step: number }
+  | { readonly view: "user"; readonly user: string; readonly space: string }
   | { readonly view: "agents" }
   | { readonly view: "agent"; readonly name: string }
   /** With `task` and `step`: a new conversation that begins like that step. */
@@ -61,6 +63,9 @@ export function parseRoute(hash: string): Route {
     case "conversations":
       if (second === "") break;
       return { view: "conversation", id: decoded(second), task: word("task"), step };
+    case "user":
+      if (word("name") === "") break;
+      return { view: "user", user: word("name"), space: word("space") };
     case "agents":
       return second === "" ? { view: "agents" } : { view: "agent", name: decoded(second) };
     case "try":
@@ -103,6 +108,8 @@ export const hrefs = {
   tasks: ({ status = [], agent = "", q = "", since = "", refused, low = "" }: TaskFilter = {}): string =>
     withQuery("#/tasks", { status: status.join(","), agent, q, since, refused: refused === true ? "true" : "", low }),
   conversation: (id: string, task = "", step = 0): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
+  /** The person for whom this task is done. */
+  user: (name: string, task: string): string => withQuery("#/user", { name, space: spaceOf(task) }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,
   try: (conversation = "", task = "", step = 0): string => withQuery("#/try", { conversation, task, step }),

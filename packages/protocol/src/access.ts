@@ -14,6 +14,7 @@ export const spaceLimitsSchema = z.strictObject({
     z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Steps that run at a time, also those of called tasks. Further steps wait."),
   ),
   tasksPerMinute: optional(z.number().int().min(0).max(1e6).describe("New tasks a minute.")),
+  fileMib: optional(z.number().int().min(0).max(1e9).describe("All its files together, in MiB. Default: 10,240. From feature level 3.")),
   usdPerMonth: optional(
     z
       .number()

@@ -5,8 +5,9 @@
 import { z } from "zod";
 import { storedBodySchema } from "./body.ts";
 import { ALL_EVENT_TYPES } from "./enums.ts";
-import { FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
-import { factsDeltaSchema, optional, type Shape, text, whole } from "./schema-parts.ts";
+import { fileSchema } from "./files.ts";
+import { FILES_MAX, FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
+import { factsDeltaSchema, list, optional, type Shape, text, whole } from "./schema-parts.ts";
 
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
@@ -31,6 +32,8 @@ export const eventSchema = z.object({
   body: optional(storedBodySchema),
   /** Facts that the event set or removed. */
   facts: factsDeltaSchema,
+  /** The files that came with a user's message. The event's id covers them too. From feature level 3. */
+  files: optional(list(fileSchema, FILES_MAX, 1)),
 });
 export interface TranscriptEvent extends Shape<typeof eventSchema> {}
 

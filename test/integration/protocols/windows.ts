@@ -47,12 +47,12 @@ export function windowSuite(house: House): void {
     const { conversation } = await send(user("Hi"));
     const content = [
       { type: "text", text: "See" } as const,
-      { type: "image_url", image_url: { url: "data:image/png;base64,AA==" } } as const,
+      { type: "image_url", image_url: { url: "http://127.0.0.1:1/dent.png" } } as const,
     ];
     const shown: Messages = [user("Hi"), agent("Hello."), { role: "user", content }];
-    await expect(send(...shown)).rejects.toThrow("can't read pictures");
+    await expect(send(...shown)).rejects.toThrow("fetches no addresses");
     expect(await send(...shown, user("In words"))).toMatchObject({ conversation });
-    expect(JSON.stringify(await house.get(`/v1/conversations/${conversation}`))).toMatch(/See\\n\[Pictures or files left out/);
+    expect(JSON.stringify(await house.get(`/v1/conversations/${conversation}`))).toMatch(/See\\n\[File \\"picture\\", left out/);
     const asked = [user(`Close ${house.input()}`)];
     await send(...asked);
     const answering: Messages = [...asked, agent("Sure?"), { role: "user", content }, user("yes")];
@@ -178,10 +178,10 @@ export function typingSuite(house: House): void {
     expect([page.text, await house.statuses(input)]).toEqual([expect.stringMatching(/did not run again.*R-650/s), ["completed"]]);
   });
 
-  it("goes on after a file", async () => {
+  it("goes on after a file that is refused", async () => {
     const page = new Page(house, "file", "clerk");
-    await page.sendMessage({ text: "See", files: [{ type: "file", mediaType: "image/png", url: "data:image/png;base64,AA==" }] });
-    expect(page.error?.message).toContain("can't read pictures");
+    await page.sendMessage({ text: "See", files: [{ type: "file", mediaType: "image/png", url: "http://127.0.0.1:1/dent.png" }] });
+    expect(page.error?.message).toContain("fetches no addresses");
     expect(await page.type("Hi")).toBe("Hello.");
   });
 }

@@ -10,6 +10,7 @@ export { parseTemplate } from "./template/parse-template.ts";
 export { renderTemplate, type SlotValues } from "./template/render-template.ts";
 export type { Template } from "./template/template.ts";
 export { garbledAt, PieceJoiner, textsIn, wholeCharacters } from "./text/broken-text.ts";
+export { fileLine, filesIn, splitAtFiles, withFileLines } from "./text/file-lines.ts";
 export { ThoughtFilter, withoutThoughts } from "./text/thoughts.ts";
 export { countTokens } from "./tokens.ts";
 export { KeptTranscripts } from "./transcript/kept-transcripts.ts";
@@ -17,7 +18,7 @@ export { eventIdOf, type Sha256Hex, verifyEvents } from "./transcript/verify-eve
 export { type AgentTriple, TripleCache } from "./triples/triple-cache.ts";
 export { isTypo } from "./typo.ts";
 export { beginningWithin, fits } from "./view/beginning.ts";
-export { bm25Scores } from "./view/bm25.ts";
+export { bm25Scores, wordsOf } from "./view/bm25.ts";
 export { budgetOf } from "./view/budget.ts";
 export { buildView, VIEW_EVENTS_MAX, type View, type ViewInput } from "./view/build-view.ts";
 export type { ViewFact } from "./view/fact-view.ts";

@@ -1,6 +1,6 @@
 /** Types of `testConversation`: what a test passes in and what it gets back. */
 
-import type { EndStatus, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
+import type { EndStatus, FileView, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
 import type { ModelRequest } from "../services/model.ts";
 import type { Scored } from "../services/scores/score-types.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
@@ -25,6 +25,8 @@ export interface MessageOptions {
   readonly deadlineMs?: number;
   readonly budgetUsd?: number;
   readonly maxTransitions?: number;
+  /** The files that come with the message, by name. */
+  readonly files?: Readonly<Record<string, Uint8Array | string>>;
 }
 
 /** What has become of a message. */
@@ -34,6 +36,8 @@ export interface Reply {
   readonly status: EndStatus | "waiting";
   /** Empty unless the task has completed. */
   readonly output: string;
+  /** The files that its agents have made for the answer, if there are any. */
+  readonly files?: readonly FileView[];
   /** The last of `agents`. */
   readonly agent: string | undefined;
   /** The agents that had the task, in the order of their hand-offs. */
@@ -64,6 +68,9 @@ export interface TestConversation {
   retry(): Promise<Reply>;
   /** Skips time, such as "2d", so that deadlines pass. Returns the reply of the newest task that was open. */
   wait(time: number | string): Promise<Reply>;
+  /** Later messages go to a new conversation. It has only what a team with `memory` remembers of the user. */
+  beginAnother(): void;
+  /** Those of the conversation, and those of the `user` that the test began with. */
   readonly facts: Readonly<Record<string, Json>>;
   readonly transcript: readonly TranscriptEvent[];
   /** All requests that the models got, oldest first. */

@@ -11,6 +11,7 @@ import {
   type Dispatch,
   isSleep,
   parsedJson,
+  type StepRequest,
   type StoredBody,
   splitBody,
   type TeamManifest,
@@ -83,6 +84,7 @@ export class MemoryCluster {
     const reader = {
       read: async (conversation: string, from: number, to: number) => this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
+      ask: (request: StepRequest) => this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
     this.sink = stepSettler({
@@ -148,7 +150,7 @@ export class MemoryCluster {
     const openEffects = (dispatch.openEffects ?? []).map((open) =>
       open.until === undefined ? open : { ...open, until: open.until - aheadMs },
     );
-    const running: Running = { dispatch: { ...dispatch, openEffects } };
+    const running: Running = { dispatch: { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } } };
     this.running.set(dispatch.fence, running);
     this.outside(queueMicrotask, () => void this.perform(running).catch((error: unknown) => this.fail(error)));
   }

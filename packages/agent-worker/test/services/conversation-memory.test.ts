@@ -15,10 +15,13 @@ function readerOf(events: readonly TranscriptEvent[], pageMax: number) {
       reader.reads++;
       return events.slice(from - 1, to).slice(0, pageMax);
     },
+    ask: () => Promise.reject(new Error("nobody was to be asked")),
     readBody: async ({ ref }: StoredBody) => `whole ${ref}`,
   };
   return reader;
 }
+
+const search = (query: string, k = 5) => ({ query, k, cosinesOf: async () => [] });
 
 const at = (total: number, tail: number) =>
   dispatchOf(1, "a", "", {
@@ -31,9 +34,9 @@ const at = (total: number, tail: number) =>
 describe("the memory of conversations", () => {
   test("finds the best matches in the whole conversation, the newest first if they are equal", async () => {
     const memory = new ConversationMemory(readerOf(chain, 512), sha256);
-    const found = await memory.recall(at(300, 5), "topic7", 3);
-    expect(found.map(({ event }) => event.seq)).toEqual([278, 248, 218]);
-    expect(await memory.recall(at(300, 5), "nothing of the kind")).toEqual([]);
+    for (const found of [await memory.recall(at(300, 5), search("topic7", 3)), await memory.recallAsBefore(at(300, 5), "topic7", 3)])
+      expect(found.map(({ event }) => event.seq)).toEqual([278, 248, 218]);
+    expect(await memory.recall(at(300, 5), search("nothing of the kind"))).toEqual([]);
   });
 
   test("reads every event, and only once, whatever the size of the pages", async () => {
@@ -71,7 +74,7 @@ describe("the memory of conversations", () => {
     const forged = chain.map((event) => (event.seq === 50 ? { ...event, text: "forged" } : event));
     for (const events of [forged, chain.slice(10), []]) {
       const memory = new ConversationMemory(readerOf(events, 512), sha256);
-      await expect(memory.recall(at(300, 5), "topic7")).rejects.toMatchObject({ code: "TRIAD_FRAME_INVALID" });
+      await expect(memory.recall(at(300, 5), search("topic7"))).rejects.toMatchObject({ code: "TRIAD_FRAME_INVALID" });
     }
   });
 
@@ -94,7 +97,7 @@ describe("the memory of conversations", () => {
     const events = chainOf(large);
     const memory = new ConversationMemory(readerOf(events, 512), sha256);
     const dispatch = dispatchOf(1, "a", "", { conversation: "c", events, eventsTotal: 3, root: events[2]?.id ?? "" });
-    const found = await memory.recall(dispatch, "topic");
+    const found = await memory.recallAsBefore(dispatch, "topic", 5);
     expect(found.map(({ event }) => event.text)).toEqual(["whole first", "topic and more", "whole third"]);
     expect(await memory.textOf(events[1] as TranscriptEvent)).toBe("whole second");
     const { body: _, ...plain } = events[1] as TranscriptEvent;

@@ -34,7 +34,7 @@ class Starts {
     };
     const fake: Model = { label: "fake", generate: answer, stream: answer };
     const unasked = () => Promise.reject(new Error("nobody was to be asked"));
-    const nobody = { read: unasked, readBody: unasked };
+    const nobody = { read: unasked, readBody: unasked, ask: unasked };
     this.runner = new StepRunner(
       defineTeam({ name: "t", agents: [agent] }),
       this.clock,

@@ -47,7 +47,7 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
     ],
   });
   const unasked = () => Promise.reject(new Error("nobody was to be asked"));
-  const memory = new ConversationMemory({ read: unasked, readBody: unasked }, sha256);
+  const memory = new ConversationMemory({ read: unasked, readBody: unasked, ask: unasked }, sha256);
   const runner = new StepRunner(
     team,
     clock,

@@ -101,7 +101,14 @@ export class StepStarts {
     const readBody = async ({ ref }: StoredBody): Promise<string> => this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
     return this.starter(defineTeam({ name: "t", agents: [agent] }), this.last, {
-      memory: new ConversationMemory({ read: () => Promise.reject(new Error("nobody was to be asked")), readBody }, sha256),
+      memory: new ConversationMemory(
+        {
+          read: () => Promise.reject(new Error("nobody was to be asked")),
+          ask: () => Promise.reject(new Error("nobody was to be asked")),
+          readBody,
+        },
+        sha256,
+      ),
       effects: recorder,
       log: pino({}, { write: (line) => void this.logged.push(line) }),
       model: async () => this.model,

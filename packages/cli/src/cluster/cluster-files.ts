@@ -66,6 +66,10 @@ export class ClusterFiles {
   logFile(name: string): string {
     return join(this.dataDir, "logs", `${name}.log`);
   }
+  /** Where the coordinators keep files if TRIAD_FILES is not set. */
+  get filesFolder(): string {
+    return join(this.dataDir, "files");
+  }
   storeFolder(id: string): string {
     return join(this.dataDir, id);
   }

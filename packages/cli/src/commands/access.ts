@@ -101,11 +101,12 @@ interface LimitFlags extends Flags {
   readonly activeTasks?: string;
   readonly steps?: string;
   readonly tasksPerMinute?: string;
+  readonly fileMib?: string;
   readonly usdPerMonth?: string;
 }
 
 export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<number> {
-  const { tasks, activeTasks, steps, tasksPerMinute, usdPerMonth } = flags;
+  const { tasks, activeTasks, steps, tasksPerMinute, fileMib, usdPerMonth } = flags;
   const dollars = Number(usdPerMonth);
   if (usdPerMonth !== undefined && !(usdPerMonth.trim() !== "" && dollars >= 0))
     throw new TriadError("TRIAD_USAGE", `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`);
@@ -114,6 +115,7 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
     ...(activeTasks === undefined ? {} : { activeTasks: taken("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
     ...(steps === undefined ? {} : { steps: taken("--steps", parseWhole(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined ? {} : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
+    ...(fileMib === undefined ? {} : { fileMib: taken("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
   };
   const space = await (await connectCluster(flags)).limitSpace(name, limits);
@@ -154,6 +156,8 @@ const DEEDS: Readonly<Record<string, string>> = {
   LimitSpace: "limited a space",
   SetSpaceWebhook: "changed the webhook of a space",
   ForgetConversation: "deleted a conversation",
+  SetUserFacts: "corrected the facts of a user",
+  ForgetUser: "deleted the memory of a user",
   NoteBackup: "downloaded a backup",
 };
 

@@ -127,10 +127,14 @@ function addressesFor(folder: string): readonly string[] {
   return beside.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
 }
 
+const WITHOUT_FILES =
+  "a backup has no uploaded files; if tasks have any, copy the folder `files` of the data directory, or the bucket, now";
+
 function report(file: string, contents: BackupContents, asJson: boolean): void {
   const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
   if (missingChunks > 0)
     note(`warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`);
+  if (!asJson) note(WITHOUT_FILES);
   if (asJson) json({ file, cluster, takenAt, index, bytes: state.bytes + chunks.bytes, chunks: chunks.count, missingChunks });
   else data(`${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(state.bytes + chunks.bytes)}`);
 }

@@ -1,8 +1,9 @@
 /** `triad coordinator`: runs one coordinator in the foreground. This file reads the flags; @triad/coordinator does the work. */
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { isSupervised } from "../cluster/cluster-children.ts";
-import { readIdentityFile } from "../cluster/cluster-files.ts";
+import { ClusterFiles, readIdentityFile } from "../cluster/cluster-files.ts";
 import { readCoordinatorFolder } from "../cluster/coordinator-folder.ts";
 import { apiToken, readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
 import { withFinalExit } from "../exit-code.ts";
@@ -81,6 +82,20 @@ export function runCoordinator(flags: CoordinatorFlags): Promise<number> {
   return withFinalExit(isSupervised("coordinator"), () => coordinate(flags));
 }
 
+/** A folder of `triad up` has all coordinators of its machine. */
+function sharedFilesFolder(dataDir: string): string | undefined {
+  const around = new ClusterFiles(dirname(resolve(dataDir)));
+  return existsSync(around.clusterFile) ? around.filesFolder : undefined;
+}
+
+function makeDataDir(dataDir: string): void {
+  try {
+    makeFolder(dataDir, 0o700);
+  } catch (cause) {
+    throw new TriadError("TRIAD_STORE_FAILED", `can't create the data directory: ${messageOf(cause)}`, undefined, { cause });
+  }
+}
+
 async function coordinate(flags: CoordinatorFlags): Promise<number> {
   const dataDir = pathOf("--data-dir", flags.dataDir);
   const clusterFile = flags.clusterFile === undefined ? undefined : pathOf("--cluster-file", flags.clusterFile);
@@ -120,11 +135,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     );
   }
   const signIn = signInOptions(token);
-  try {
-    makeFolder(dataDir, 0o700);
-  } catch (cause) {
-    throw new TriadError("TRIAD_STORE_FAILED", `can't create the data directory: ${messageOf(cause)}`, undefined, { cause });
-  }
+  makeDataDir(dataDir);
   const { self, cluster, coordinators, ...place } = await readCoordinatorFolder({ ...flags, nats: natsUrl }, dataDir, started, {
     host: settings.httpHost,
     port: settings.httpPort,
@@ -137,6 +148,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     cluster,
     peers: coordinators.map(({ id, raftId, node, http }) => ({ id, raftId, node, http })),
     dataDir,
+    filesFolder: sharedFilesFolder(dataDir),
     nats: natsUrl,
     host: settings.httpHost,
     port: settings.httpPort ?? portOf(self.http),

@@ -1,5 +1,5 @@
 /** `triad data export` and `triad data delete`: everything about a user or a conversation, with the tasks that agents called. */
-import type { TaskView, TriadClient } from "@triad/client";
+import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
 import { idIn, isSpace, plural, type ScheduleView, spaceOf, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
@@ -18,6 +18,8 @@ interface Found {
   readonly client: TriadClient;
   readonly conversations: Set<string>;
   readonly schedules: readonly ScheduleView[];
+  /** Set if the team remembers the user. */
+  readonly remembered?: UserView | undefined;
 }
 
 async function find(flags: WhoseFlags): Promise<Found> {
@@ -43,31 +45,55 @@ async function ofUser(client: TriadClient, user: string, space: string | undefin
     return true;
   });
   const schedules = (await client.schedules()).filter((schedule) => schedule.user === user && isWanted(schedule.id));
-  const spaces = [...new Set([...conversations, ...schedules.map(({ id }) => id)].map(spaceOf))].sort();
+  const people = (await client.users.find(user).catch(ofEarlierRelease)).filter((one) => space === undefined || one.space === space);
+  const ids = [...conversations, ...schedules.map(({ id }) => id)];
+  const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
   if (spaces.length > 1) {
     const choices = spaces.map((name) => (name === "" ? "--no-space" : `--space ${name}`)).join(", ");
     throw new TriadError("TRIAD_USAGE", `several spaces have a user ${user}; add one of these: ${choices}`, { spaces });
   }
-  return { conversations, schedules };
+  return { conversations, schedules, remembered: people[0] };
+}
+
+/** Such a cluster remembers nobody. */
+function ofEarlierRelease(error: unknown): readonly UserView[] {
+  if (error instanceof TriadError && error.code === "TRIAD_ROUTE_NOT_FOUND") return [];
+  throw error;
+}
+
+async function exportMemory(client: TriadClient, { user, space, facts }: UserView): Promise<void> {
+  jsonLine({ user: { user, space, facts } });
+  for (let page = {}; ; ) {
+    const { exchanges } = await client.users.get(user, { space, ...page });
+    for (const exchange of exchanges) jsonLine({ exchange });
+    if (exchanges.length === 0) return;
+    page = { before: exchanges.at(-1)?.n };
+  }
 }
 
 /** Prints one JSON object a line: conversations, their tasks, and what each step did. */
 export async function runDataExport(flags: WhoseFlags): Promise<number> {
-  const { client, conversations, schedules } = await find(flags);
+  const { client, conversations, schedules, remembered } = await find(flags);
+  const files = new Map<string, FileView>();
   for (const schedule of schedules) jsonLine({ schedule });
+  if (remembered !== undefined) await exportMemory(client, remembered);
   // A set may grow while it is iterated. The conversations of called tasks are added.
   for (const id of conversations) {
     const conversation = await client.conversation(id);
     jsonLine({ conversation });
+    for (const file of conversation.events.flatMap((event) => event.files ?? [])) files.set(file.id, file);
     for (const { task: taskId } of conversation.tasks) {
       const task = await client.task(taskId);
       jsonLine({ task });
+      for (const file of task.outputFiles ?? []) files.set(file.id, file);
       for (const step of await stepsOf(client, task)) {
         jsonLine({ step });
         for (const { call } of step.effects ?? []) if (call !== undefined) conversations.add(call.conversation);
       }
     }
   }
+  for (const file of files.values()) jsonLine({ file });
+  if (files.size > 0) note(`the export names ${plural(files.size, "file")}; \`triad files get ID --out FILE\` saves one`);
   note(`exported ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`);
   return EXIT.done;
 }
@@ -93,7 +119,7 @@ async function refuseIfBusy(client: TriadClient, { user }: WhoseFlags, conversat
 }
 
 export async function runDataDelete(flags: WhoseFlags): Promise<number> {
-  const { client, conversations, schedules } = await find(flags);
+  const { client, conversations, schedules, remembered } = await find(flags);
   await refuseIfBusy(client, flags, conversations);
   // First, so that they open no more tasks.
   for (const { id } of schedules) await client.removeSchedule(id);
@@ -106,7 +132,11 @@ export async function runDataDelete(flags: WhoseFlags): Promise<number> {
       if (!isGone || flags.user === undefined) throw error;
     }
   }
-  if (flags.json === true) json({ conversations: [...conversations], schedules: schedules.map(({ id }) => id) });
-  else data(`deleted ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`);
+  // Last, because a task that ends adds to it.
+  if (remembered !== undefined) await client.users.forget(remembered.user, { space: remembered.space });
+  const memory = remembered === undefined ? "" : ", and what the team remembered of the user";
+  if (flags.json === true)
+    json({ conversations: [...conversations], schedules: schedules.map(({ id }) => id), ...(remembered && { memory: true }) });
+  else data(`deleted ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}${memory}`);
   return EXIT.done;
 }

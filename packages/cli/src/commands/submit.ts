@@ -6,6 +6,7 @@ import {
   parseStart,
   refusalWords,
   START_FORMS,
+  spaceOf,
   TriadError,
   verdictWords,
   type WhenBusy,
@@ -15,11 +16,13 @@ import { EXIT, errorLine } from "../exit-code.ts";
 import { answerText, data, json, jsonLine, note } from "../output.ts";
 import { watchStandstill } from "../tasks/watch-standstill.ts";
 import { parseDurationMs } from "../values.ts";
+import { checkFiles, fileWords, uploadFiles } from "./files.ts";
 import { requirementsOf } from "./requirements.ts";
 import { type StrategyFlags, strategyOf } from "./strategy.ts";
 
 export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
   readonly conversation?: string;
+  readonly file?: readonly string[];
   readonly require?: readonly string[];
   readonly deadline?: string;
   readonly to?: string;
@@ -32,8 +35,10 @@ export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
 
 export async function runSubmit(text: string, flags: SubmitFlags): Promise<number> {
   const request = requestOf(text, flags);
+  checkFiles(flags.file ?? []);
   const client = await connectCluster(flags);
-  const task = await client.submit(request, { follow: flags.stream === true });
+  const files = await uploadFiles(client, flags.file ?? [], spaceOf(flags.conversation ?? ""));
+  const task = await client.submit(files.length === 0 ? request : { ...request, files }, { follow: flags.stream === true });
   if (flags.startAt !== undefined) return laterTask(task, flags);
   if (process.stderr.isTTY) note(`task ${task.id} in conversation ${task.conversation}`);
   const ended = new AbortController();
@@ -49,6 +54,7 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   await watched;
   if (flags.json === true) json(view);
   else if (view.status === "completed") answer(view, streamed);
+  if (flags.json !== true) for (const file of view.outputFiles ?? []) note(fileWords(file));
   // Without this note, the answer would look like a majority's.
   if (view.verdict?.majority === false) note(verdictWords(view.verdict)[0] ?? "");
   if (view.refusal !== undefined) note(refusalWords(view.refusal));

@@ -7,6 +7,7 @@ import { hint } from "../hints.ts";
 import { data, json, styled, table, windowColumns } from "../output.ts";
 import { questionLines, questionsOf, standstillOf } from "../tasks/standstill.ts";
 import { memberLines, type ShownStep, stepLines, usageLine } from "../tasks/step-lines.ts";
+import { fileWords } from "./files.ts";
 
 /** Details are fetched for the latest steps only, because each needs its own request. */
 const STEPS_TOLD = 50;
@@ -59,6 +60,7 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = told.find(isOpen);
   if (task.input !== undefined) data(`asked: ${task.input}`);
+  for (const file of task.files ?? []) data(`with ${fileWords(file)}`);
   if (task.calledBy !== undefined) data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   const cost = usageLine(task, open);
   data([...timesOf(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
@@ -78,6 +80,7 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   for (const line of task.steps.flatMap(memberLines)) data(line);
   if (task.refusal !== undefined) data(`\n${refusalWords(task.refusal)}`);
   if (task.output !== undefined) data(`\n${task.output}`);
+  for (const file of task.outputFiles ?? []) data(`with ${fileWords(file)}`);
   if (task.error !== undefined) data(`\n${styled("red", task.error.code)}: ${task.error.message}`);
   // If no agent could take a hand-off, no step began, and there is none to retry.
   if (task.status === "failed" && open !== undefined && open.agent !== null)

@@ -211,6 +211,8 @@ function requestBytes(stream: string, path: string, init: RequestInit): Uint8Arr
   const method = init.method ?? "GET";
   const authorization = headers.get("authorization");
   if (method !== "GET" && method !== "POST" && method !== "DELETE") throw new Error(`the API does not support the method ${method}`);
+  if (init.body instanceof Blob || path.startsWith("/v1/files/"))
+    throw new TriadError("TRIAD_NOT_AVAILABLE", "Files travel only over HTTP. Connect with `url` instead of `servers`.");
   try {
     return encodeMessage({
       kind: "apiRequest",

@@ -6,6 +6,7 @@ import { journalFor } from "../rules/state/journal.ts";
 import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
 import type { Budget, Member, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
+import { userFactsAt } from "../rules/state/user-facts.ts";
 import { contextFor } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";
@@ -35,6 +36,7 @@ export function dispatchOf(
   const view = viewOf(tx, task, k);
   const { conversation } = view;
   const { effects, openEffects, undos } = journalFor(tx, id, step, member);
+  const userFacts = userFactsAt(tx, task, step);
   const body: DispatchBody = {
     input: input.input,
     requires: member.requires,
@@ -45,6 +47,8 @@ export function dispatchOf(
       transcript: () => lastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
     }),
     ...(task.user === undefined ? {} : { user: task.user }),
+    ...(userFacts === undefined ? {} : { userFacts }),
+    ...(input.files === undefined ? {} : { files: input.files }),
     ...(task.parent === undefined ? {} : { called: true as const }),
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),

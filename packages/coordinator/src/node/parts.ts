@@ -5,6 +5,7 @@ import type { CoordinatorOptions } from "../config.ts";
 import type { ModelGate } from "../leader/model-gate.ts";
 import type { DataDir } from "../log/disk/data-dir.ts";
 import type { StateStore } from "../log/disk/state-store.ts";
+import type { ObjectStore } from "../log/files/object-store.ts";
 import type { Links } from "../nats/links.ts";
 import type { NodeClock } from "./node-clock.ts";
 
@@ -18,4 +19,6 @@ export interface Parts extends Links {
   readonly dataDir: DataDir;
   readonly store: StateStore;
   readonly gate: ModelGate;
+  /** The store of files that the operator has named. */
+  readonly objects: ObjectStore | undefined;
 }

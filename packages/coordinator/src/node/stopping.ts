@@ -23,6 +23,7 @@ export interface RunningParts extends BegunParts {
   readonly replica: Stoppable;
   readonly stopHeartbeat: () => void;
   readonly stopWebhooks: () => void;
+  readonly stopSweeping: () => void;
   readonly endTraces: () => Promise<void>;
   /** Closed last, in this order. */
   readonly files: readonly Closable[];
@@ -45,6 +46,7 @@ export async function stopAll({
   if (handedOver) log.info("leadership was handed over");
   rest.stopHeartbeat();
   rest.stopWebhooks();
+  rest.stopSweeping();
   members.stop();
   observer.stop();
   natsApi.close();

@@ -4,9 +4,10 @@ import type { SignInOptions } from "../api/access/sign-in.ts";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
 import type { Sha256 } from "../ports.ts";
+import type { FilePorts } from "./chats/chat-files.ts";
 import type { PartPorts } from "./parts/task-parts.ts";
 
-export interface AdapterPorts extends PartPorts {
+export interface AdapterPorts extends PartPorts, Pick<FilePorts, "files"> {
   readonly level: () => number;
   readonly reads: Pick<Reads, "current" | "found">;
   readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;

@@ -116,6 +116,26 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     throw failure;
   }
 
+  file(): undefined {
+    return undefined;
+  }
+
+  user(space: string, user: string): ReturnType<ReadApi["user"]> {
+    return { user, space, facts: {}, exchanges: [] };
+  }
+
+  usersNamed(): readonly never[] {
+    return [];
+  }
+
+  async setUserFacts(...given: Parameters<CommandApi["setUserFacts"]>): Promise<void> {
+    this.#called("setUserFacts", ...given);
+  }
+
+  async forgetUser(...given: Parameters<CommandApi["forgetUser"]>): Promise<void> {
+    this.#called("forgetUser", ...given);
+  }
+
   addTask(id: string, status: TaskView["status"] = "running"): TaskView {
     const routing = {
       score: 0.9,

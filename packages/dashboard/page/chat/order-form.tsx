@@ -1,4 +1,4 @@
-/** The fields for the agent, the skills and the facts of the next message. Names are suggested to readers who may list the agents. */
+/** The fields for the agent, the user, the skills, the facts and the files of the next message. Names are suggested to readers who may list the agents. */
 import type { AgentList } from "@triad/protocol/words";
 import { plural } from "../format.ts";
 import { useAnswer } from "../parts/use-answer.ts";
@@ -8,14 +8,21 @@ import type { Order } from "./order.ts";
 
 const SUGGESTED_MAX = 100;
 
-export function OrderForm({ order, change }: { readonly order: Order; readonly change: (order: Order) => void }) {
+interface OrderFormProps {
+  readonly order: Order;
+  readonly change: (order: Order) => void;
+  /** How many messages were sent. */
+  readonly sent: number;
+}
+
+export function OrderForm({ order, change, sent }: OrderFormProps) {
   const { value } = useAnswer<AgentList>(
     useSeesAll() ? withQuery("/v1/agents", { limit: SUGGESTED_MAX, like: order.to.trim() }) : undefined,
   );
   const agents = (value?.agents ?? []).filter(({ internal }) => internal !== true);
   const skills = new Set(agents.flatMap(({ triple }) => Object.keys(triple.capabilities)));
   const chosen = /^.*,\s*/.exec(order.skills)?.[0] ?? "";
-  const field = (name: "to" | "skills" | "facts") => ({
+  const field = (name: "to" | "user" | "skills" | "facts") => ({
     ...{ value: order[name], autocapitalize: "off" as const },
     onInput: (event: Event) => change({ ...order, [name]: (event.currentTarget as HTMLInputElement).value }),
   });
@@ -29,6 +36,8 @@ export function OrderForm({ order, change }: { readonly order: Order; readonly c
           <option key={id} value={id} />
         ))}
       </datalist>
+      <label for="order-user">User</label>
+      <input id="order-user" maxLength={64} placeholder="nobody" {...field("user")} />
       <label for="order-skills">Skills</label>
       <input id="order-skills" list="order-known" placeholder="skill, other=0.5" {...field("skills")} />
       <datalist id="order-known">
@@ -38,6 +47,15 @@ export function OrderForm({ order, change }: { readonly order: Order; readonly c
       </datalist>
       <label for="order-facts">Facts</label>
       <textarea id="order-facts" rows={3} placeholder="name = value, one in each line" {...field("facts")} />
+      <label for="order-files">Files</label>
+      {/* A new key empties the field once the files are sent. */}
+      <input
+        key={sent}
+        id="order-files"
+        type="file"
+        multiple
+        onChange={(event) => change({ ...order, files: [...(event.currentTarget.files ?? [])] })}
+      />
       {order.observations.length === 0 ? null : (
         <p class="quiet">
           {plural(order.observations.length, "earlier message")} of the original{" "}

@@ -13,6 +13,8 @@ import { typedValue } from "../form-fields.ts";
 
 export interface Order {
   readonly to: string;
+  readonly user: string;
+  readonly files: readonly File[];
   /** `hotels, trains=0.5` */
   readonly skills: string;
   /** A line for each fact: `nights = 2` */
@@ -20,12 +22,13 @@ export interface Order {
   readonly observations: readonly Observation[];
 }
 
-export const NO_ORDER: Order = { to: "", skills: "", facts: "", observations: [] };
+export const NO_ORDER: Order = { to: "", user: "", files: [], skills: "", facts: "", observations: [] };
 /** All earlier messages together must fit one request. */
 const OBSERVATION_LENGTH = 2_000;
 
 interface OrderFields {
   readonly to?: string;
+  readonly user?: string;
   readonly requires?: Requirements;
   readonly facts?: FactsDelta;
   readonly observations?: readonly Observation[];
@@ -39,7 +42,7 @@ function pairsOf(text: string, separator: string): readonly (readonly [name: str
   });
 }
 
-export function readOrder({ to, skills, facts, observations }: Order): { readonly fields: OrderFields; readonly problem?: string } {
+export function readOrder({ to, user, skills, facts, observations }: Order): { readonly fields: OrderFields; readonly problem?: string } {
   const weights = pairsOf(skills, ",").map(([name, weight = "1"]) => [name, Number(weight)] as const);
   const values = pairsOf(facts, "\n");
   const [skill] = weights.find(([, weight]) => !Number.isFinite(weight)) ?? [];
@@ -48,6 +51,7 @@ export function readOrder({ to, skills, facts, observations }: Order): { readonl
   if (fact !== undefined) return { fields: {}, problem: `The fact “${fact}” has no value. Write: name = value` };
   const fields = {
     ...(to.trim() === "" ? {} : { to: to.trim() }),
+    ...(user.trim() === "" ? {} : { user: user.trim() }),
     ...(weights.length === 0 ? {} : { requires: Object.fromEntries(weights) }),
     ...(values.length === 0 ? {} : { facts: Object.fromEntries(values.map(([name, value = ""]) => [name, typedValue(value)])) }),
     ...(observations.length === 0 ? {} : { observations }),
@@ -62,7 +66,7 @@ export function orderBefore(events: readonly TranscriptEvent[], task: string, st
   const facts = new Map<string, Json>(before.flatMap((one) => Object.entries(one.facts)));
   const said = before.filter((one) => one.text !== "" && one.type !== "ended" && !(one.task === task && one.type === "opened"));
   return {
-    ...{ to: agent, skills: "" },
+    ...{ ...NO_ORDER, to: agent },
     facts: [...facts].flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`])).join("\n"),
     observations: said.slice(-limits.OBSERVATIONS_MAX).map(({ type, by, text }) => ({
       by,

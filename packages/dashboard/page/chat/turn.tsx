@@ -11,6 +11,7 @@ import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { costWords, duration, whole } from "../format.ts";
 import { questionNews } from "../open-questions.ts";
 import { Id } from "../parts/copy-id.tsx";
+import { Files } from "../parts/files.tsx";
 import { GoesOn } from "../parts/goes-on.tsx";
 import { LongText } from "../parts/long-text.tsx";
 import { NamedValues } from "../parts/named-values.tsx";
@@ -166,6 +167,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
     <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
         <LongText text={view?.input ?? input} label="Asked" />
+        <Files of={view?.files} />
       </div>
       {steps.length > STEPS_SHOWN ? <a href={hrefs.conversation(conversation, task)}>Earlier steps</a> : null}
       <div class="turn" aria-live="polite">
@@ -178,6 +180,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
               <Said key={step.n} step={step} view={view} />,
             ])}
       </div>
+      <Files of={view?.outputFiles} />
       {isOver || live.step <= last || live.text === "" ? null : (
         <div class="said">
           <p class="quiet">

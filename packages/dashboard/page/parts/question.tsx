@@ -1,4 +1,5 @@
 /** A question to a person, with the means to answer it, and what became of it. */
+
 import { type OpenQuestion, questionWords, textOf, type WaitingView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
@@ -7,6 +8,7 @@ import { dateTime } from "../format.ts";
 import { personName } from "../person.ts";
 import { questionEnd } from "../question-end.ts";
 import { useMay } from "../reader.ts";
+import { hrefs } from "../route.ts";
 import type { ShownStep } from "../step-times.ts";
 import { Ago, Due } from "./ago.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
@@ -105,7 +107,10 @@ export function Question(props: QuestionProps) {
             {about.user === undefined ? null : (
               <>
                 {" "}
-                for <bdi>{about.user}</bdi>
+                for{" "}
+                <a href={hrefs.user(about.user, task)}>
+                  <bdi>{about.user}</bdi>
+                </a>
               </>
             )}
             {about.askedAt === undefined ? null : (

@@ -15,6 +15,7 @@ import { hrefs } from "../route.ts";
 import { Ago } from "./ago.tsx";
 import { Aimed } from "./aimed.tsx";
 import { Id } from "./copy-id.tsx";
+import { Files } from "./files.tsx";
 import { GoesOn } from "./goes-on.tsx";
 import { Progress } from "./progress.tsx";
 import { Failed } from "./states.tsx";
@@ -88,7 +89,16 @@ function TaskLine({ conversation, task }: { readonly conversation: string; reado
         <p dir="auto">{task.input === "" ? "(empty)" : task.input}</p>
         <p class="quiet">
           <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> · {figuresOf(task)}
+          {task.user === undefined ? null : (
+            <>
+              {" · for "}
+              <a href={hrefs.user(task.user, task.task)}>
+                <bdi>{task.user}</bdi>
+              </a>
+            </>
+          )}
         </p>
+        <Files of={task.outputFiles} />
         <GoesOn of={task} />
         {calledBy === undefined ? null : (
           <p class="quiet">

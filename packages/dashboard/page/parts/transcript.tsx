@@ -5,6 +5,7 @@ import { plural } from "../format.ts";
 import { hrefs } from "../route.ts";
 import { Ago } from "./ago.tsx";
 import { FactChips } from "./fact-chips.tsx";
+import { Files } from "./files.tsx";
 import { JsonValue } from "./json-value.tsx";
 import { LongText } from "./long-text.tsx";
 import { NamedValues } from "./named-values.tsx";
@@ -44,7 +45,7 @@ function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonl
 }
 
 export function Event({ event, id, isChosen }: { readonly event: TranscriptEvent; readonly id: string; readonly isChosen?: boolean }) {
-  const { seq, type, task, step, by, text, at, facts } = event;
+  const { seq, type, task, step, by, text, at, facts, files } = event;
   const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
   const label = `Event ${seq}`;
   return (
@@ -60,6 +61,7 @@ export function Event({ event, id, isChosen }: { readonly event: TranscriptEvent
       ) : text === "" || type === "ended" ? null : (
         <LongText text={text} label={label} />
       )}
+      <Files of={files} />
       <FactChips of={facts} label="Facts set" />
     </li>
   );

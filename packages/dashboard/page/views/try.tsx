@@ -1,5 +1,12 @@
 /** A chat to try agents. Its conversation is in the address and its turns are in the cluster, so it can be reloaded and passed on. */
-import type { AcceptedTask, ConversationView, TimelineView, TranscriptEvent } from "@triad/protocol/words";
+import {
+  type AcceptedTask,
+  type ConversationView,
+  type FileView,
+  spaceOf,
+  type TimelineView,
+  type TranscriptEvent,
+} from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Decision } from "../chat/decision.tsx";
 import { lastChat } from "../chat/last-chat.ts";
@@ -14,7 +21,7 @@ import { useAnswer } from "../parts/use-answer.ts";
 import { useChanges } from "../parts/use-changes.ts";
 import { idempotencyKey } from "../parts/use-sending.ts";
 import { useSeesAll } from "../reader.ts";
-import { hrefs } from "../route.ts";
+import { hrefs, withQuery } from "../route.ts";
 import { isCommitted, type ShownStep } from "../step-times.ts";
 
 const TURNS_SHOWN = 10;
@@ -138,14 +145,17 @@ function useMessage({ conversation, task, step }: TryProps) {
   const send = async (): Promise<void> => {
     if (problem !== undefined) throw new Error(problem);
     const { hash } = location;
-    const key = keys.current.get(JSON.stringify(request)) ?? idempotencyKey();
-    keys.current.set(JSON.stringify(request), key);
-    const made = await ask<AcceptedTask>("/v1/tasks?follow=true", { method: "POST", body: { ...request, idempotencyKey: key } });
+    const space = spaceOf(conversation);
+    const upload = (file: File) => ask<FileView>(withQuery("/v1/files", { name: file.name, space }), { method: "POST", body: file });
+    const whole = order.files.length === 0 ? request : { ...request, files: await Promise.all(order.files.map(upload)) };
+    const key = keys.current.get(JSON.stringify(whole)) ?? idempotencyKey();
+    keys.current.set(JSON.stringify(whole), key);
+    const made = await ask<AcceptedTask>("/v1/tasks?follow=true", { method: "POST", body: { ...whole, idempotencyKey: key } });
     keys.current.clear();
     setAccepted((before) => [...before, { ...made, input, status: "running" }]);
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
     // The conversation has them now. Sent again, they would undo what agents have changed.
-    setOrder((before) => ({ ...before, facts: "", observations: [] }));
+    setOrder((before) => ({ ...before, facts: "", files: [], observations: [] }));
     if (location.hash === hash) location.replace(hrefs.try(made.conversation, task, step));
   };
   const submit = (event: Event): void => {
@@ -217,7 +227,7 @@ export function TryView(props: TryProps) {
       </div>
       <div class="stack">
         {original === undefined ? null : <Original step={original} />}
-        <OrderForm order={order} change={setOrder} />
+        <OrderForm order={order} change={setOrder} sent={accepted.length} />
         {useSeesAll() && request.to === undefined ? <Decision {...request} /> : null}
       </div>
     </div>

@@ -59,6 +59,7 @@ export class KeptTranscripts {
     this.actors.set(actor, transcript, bytesOf(transcript));
     const facts: Record<string, Json> = {};
     for (const fact of transcript.facts) facts[fact[0]] = fact[1];
+    if (body.userFacts !== undefined) Object.assign(facts, deepFreeze(body.userFacts));
     return { ...head, ...rest, events: [...transcript.events], facts: Object.freeze(facts) };
   }
 }
@@ -113,6 +114,7 @@ function firstKept(sizes: readonly number[]): number {
 
 function freezeEvent(event: TranscriptEvent): void {
   deepFreeze(event.facts as Json);
+  if (event.files !== undefined) deepFreeze(event.files as unknown as Json);
   if (event.body !== undefined) Object.freeze(Object.freeze(event.body).chunks);
   Object.freeze(event);
 }

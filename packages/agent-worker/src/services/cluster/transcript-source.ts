@@ -1,5 +1,5 @@
-/** Reads older pages of a transcript from any coordinator. */
-import { type TranscriptEvent, TriadError, untilAnswered } from "@triad/protocol";
+/** Asks any coordinator for what a dispatch lacks: older pages of a transcript, files, and the memory of a user. */
+import { errorFromBody, type StepReply, type StepRequest, type TranscriptEvent, TriadError, untilAnswered } from "@triad/protocol";
 import type { Bus, Clock, TranscriptReader } from "../ports.ts";
 import { bodySource } from "./body-source.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
@@ -7,9 +7,36 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 const REPLY_MS = 500;
 /** Long enough for an election. After that, the step gets an error. */
 const READ_MS = 5_000;
+/** A bucket may be slow. */
+const WRITE_MS = 30_000;
+const STEP_REQUEST_MS = 40_000;
 
 export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorDirectory): TranscriptReader {
-  return { readBody: bodySource(bus, clock, directory), read };
+  return { readBody: bodySource(bus, clock, directory), read, ask };
+
+  /** A coordinator that can't answer may be the only one without a store, so the others are asked too. The parts of an upload stay with one. */
+  async function ask(request: StepRequest): Promise<StepReply> {
+    const only = request.kind === "writeFile" ? request.at : undefined;
+    const refusing = new Set<string>();
+    return untilAnswered<StepReply>({
+      clock,
+      withinMs: STEP_REQUEST_MS,
+      whom: () => only ?? directory.any(),
+      ask: async (coordinator) => {
+        const answer = await bus.request(directory.subjects.read(coordinator), request, request.kind === "writeFile" ? WRITE_MS : READ_MS);
+        const reply = answer.kind === "reply" ? answer.message : undefined;
+        if (reply?.kind === "memory" || reply?.kind === "filePart" || reply?.kind === "fileWritten")
+          return { kind: "answer", value: reply };
+        const error = reply?.kind === "refused" ? errorFromBody(reply) : undefined;
+        const isOfThisOne = error === undefined || error.retryable || error.code === "TRIAD_NOT_AVAILABLE";
+        const isLast = error !== undefined && error.code !== "TRIAD_NO_LEADER" && refusing.size === refusing.add(coordinator).size;
+        if (only !== undefined || !isOfThisOne || isLast)
+          throw error ?? new TriadError("TRIAD_CLUSTER_UNREACHABLE", `${coordinator} did not answer`);
+        return { kind: "again" };
+      },
+      late: () => new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answered the step's request"),
+    });
+  }
 
   function read(conversation: string, from: number, to: number): Promise<readonly TranscriptEvent[]> {
     let last = "no coordinator is known";

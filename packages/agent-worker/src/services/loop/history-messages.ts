@@ -6,9 +6,9 @@
  *   refuse anything else. All other readers get a note.
  * - M3: Neither a user nor a tool can write the tag of a note.
  */
-import { CLUSTER_VOICE, type Dispatch, type Json, REFUSED } from "@triad/protocol";
+import { CLUSTER_VOICE, type Dispatch, type Json, limits, REFUSED } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { beginningWithin, countTokens, fits } from "../../core/index.ts";
+import { beginningWithin, countTokens, fits, withFileLines } from "../../core/index.ts";
 import { type Output, toldOf } from "../models/told-output.ts";
 import { TRANSFER } from "./agent-tools.ts";
 import type { Entry, History, Round } from "./history.ts";
@@ -21,10 +21,16 @@ export interface Reader {
   readonly room: number;
   /** The reader's task, if an agent has called it. */
   readonly called: string | undefined;
+  readonly userFacts: Dispatch["userFacts"];
 }
 
-export function readerOf({ agent, task, called }: Dispatch, model: Reader["model"], tools: Reader["tools"], room: number): Reader {
-  return { agent, model, tools, room, called: called === true ? task : undefined };
+export function readerOf(
+  { agent, task, called, userFacts }: Dispatch,
+  model: Reader["model"],
+  tools: Reader["tools"],
+  room: number,
+): Reader {
+  return { agent, model, tools, room, userFacts, called: called === true ? task : undefined };
 }
 
 /** The messages of one event. */
@@ -48,9 +54,15 @@ export const note = (text: string): ModelMessage => ({ role: "user", content: `<
 const within = (text: string, tokensMax: number): string =>
   fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
 
-/** What stands before the events: the summary, and a word about what is missing. */
-export function openingOf({ summary, isCut }: History, { room }: Reader): Part {
+/** What stands before the events: what is known about the user, the summary, and a word about what is missing. */
+export function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
+  const known = Object.keys(userFacts)
+    .sort()
+    .map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]);
   const texts = [
+    ...(known.length === 0
+      ? []
+      : [within(`What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`, Math.floor(room * SUMMARY_SHARE))]),
     ...(summary === undefined ? [] : [within(summary, Math.floor(room * SUMMARY_SHARE))]),
     ...(isCut ? ["Earlier messages are not shown."] : []),
   ];
@@ -95,7 +107,7 @@ function messagesOfEntry(
   }
   if (by === CLUSTER_VOICE) return [note(cut(text))];
   if (by === "user" && type !== "step") {
-    const said: ModelMessage = { role: "user", content: plain(cut(text)) };
+    const said: ModelMessage = { role: "user", content: withFileLines(plain(cut(text)), entry.files) };
     const isCall = type === "opened" && entry.task === reader.called;
     return isCall ? [note("Another agent gives you the next message, and gets your answer."), said] : [said];
   }

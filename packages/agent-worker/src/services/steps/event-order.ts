@@ -1,6 +1,21 @@
-import type { TranscriptEvent } from "@triad/protocol";
+import type { FileView, TranscriptEvent } from "@triad/protocol";
 
 /** Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then serialize the same in every start. */
-export function inOrder({ seq, prev, id, type, at, task, step, by, text, body, facts }: TranscriptEvent): TranscriptEvent {
-  return { seq, type, at, task, step, by, text, facts, ...(body === undefined ? {} : { body }), id, prev };
+export function inOrder({ seq, prev, id, type, at, task, step, by, text, body, facts, files }: TranscriptEvent): TranscriptEvent {
+  return {
+    seq,
+    type,
+    at,
+    task,
+    step,
+    by,
+    text,
+    facts,
+    ...(body === undefined ? {} : { body }),
+    ...(files === undefined ? {} : { files: files.map(fileInOrder) }),
+    id,
+    prev,
+  };
 }
+
+export const fileInOrder = ({ id, name, type, bytes }: FileView): FileView => ({ id, name, type, bytes });

@@ -29,9 +29,14 @@ export function builtInMeaning(query: string, newestFirst: readonly string[]): M
   return { cosines: comparedOf(newestFirst).map((text) => cosine(asked, builtInVector(text))), weightOf: weightsFor(query) };
 }
 
-/** By the team's embedding model, if it has one that answers in time. */
-export async function teamMeaning(query: string, newestFirst: readonly string[], byVectors: ByVectors): Promise<Meaning> {
-  const texts = comparedOf(newestFirst);
+/** By the team's embedding model, if it has one that answers in time. @param forModel the same texts as that model gets them */
+export async function teamMeaning(
+  query: string,
+  newestFirst: readonly string[],
+  byVectors: ByVectors,
+  forModel: readonly string[] = newestFirst,
+): Promise<Meaning> {
+  const texts = comparedOf(forModel);
   const found = await byVectors(query, texts, (asked, vectorOf) => ({
     of: newestFirst.length,
     thousandths: texts.map((text) => Math.round(1_000 * cosine(asked, vectorOf(text)))),

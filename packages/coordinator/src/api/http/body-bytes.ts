@@ -6,7 +6,6 @@
  */
 import { brotliDecompress, gunzip, inflate, type ZlibOptions } from "node:zlib";
 import { TriadError } from "@triad/protocol/words";
-import { BODY_BYTES_MAX } from "./http-limits.ts";
 import { quoted } from "./problems.ts";
 
 type Unpack = (packed: Buffer, options: Pick<ZlibOptions, "maxOutputLength">, done: (error: Error | null, plain: Buffer) => void) => void;
@@ -19,10 +18,14 @@ const UNPACK: ReadonlyMap<string, Unpack> = new Map([
 /** Used in messages, and in the `Accept-Encoding` header of a refusal. */
 export const BODY_ENCODINGS = "gzip, deflate, br";
 
+export const bodyTooLarge = (bytesMax: number): TriadError =>
+  new TriadError("TRIAD_BODY_TOO_LARGE", `The body is larger than ${bytesMax} bytes.`, { bytesMax });
+
 /** Passes the decompressed bytes to `done`, synchronously if they are not compressed. */
 export function unpacked(
   bytes: Buffer,
   contentEncoding: string | undefined,
+  bytesMax: number,
   done: (error: TriadError | null, bytes: Buffer) => void,
 ): void {
   const encoding = (contentEncoding ?? "identity").trim().toLowerCase();
@@ -36,14 +39,14 @@ export function unpacked(
     done(new TriadError("TRIAD_UNSUPPORTED_MEDIA_TYPE", message), bytes);
     return;
   }
-  unpack(bytes, { maxOutputLength: BODY_BYTES_MAX }, (error, plain) => {
+  unpack(bytes, { maxOutputLength: bytesMax }, (error, plain) => {
     if (error === null) {
       done(null, plain);
       return;
     }
     const isLarge = (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE"; // Follows B1.
     const refusal = isLarge
-      ? new TriadError("TRIAD_BODY_TOO_LARGE", `The body is larger than ${BODY_BYTES_MAX} bytes.`, { bytesMax: BODY_BYTES_MAX })
+      ? bodyTooLarge(bytesMax)
       : new TriadError("TRIAD_MALFORMED_JSON", `The body is not valid ${encoding}, although its Content-Encoding says so.`, undefined, {
           cause: error,
         });

@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { TriadError } from "@triad/protocol";
 import { answerOf } from "./error-answers.ts";
+import { isUploading } from "./slow-bodies.ts";
 
 function reasonOf(code: string | undefined): string {
   switch (code) {
@@ -20,6 +21,7 @@ export function answerClientError(error: NodeJS.ErrnoException, socket: Socket):
     socket.destroy();
     return;
   }
+  if (error.code === "ERR_HTTP_REQUEST_TIMEOUT" && isUploading(socket)) return;
   const answer = answerOf(new TriadError("TRIAD_BAD_REQUEST", reasonOf(error.code)));
   const head = { ...answer.headers, "content-length": String(Buffer.byteLength(answer.body)), connection: "close" };
   const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);

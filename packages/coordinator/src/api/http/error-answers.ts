@@ -8,8 +8,8 @@
  */
 import { ERRORS, nameIn, TriadError } from "@triad/protocol";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
-import { BODY_ENCODINGS } from "./body-bytes.ts";
-import { BODY_BYTES_MAX, LINGER_BYTES_MAX, LINGER_MS, RETRY_AFTER_SECONDS } from "./http-limits.ts";
+import { BODY_ENCODINGS, bodyTooLarge } from "./body-bytes.ts";
+import { LINGER_BYTES_MAX, LINGER_MS, RETRY_AFTER_SECONDS } from "./http-limits.ts";
 
 interface HttpAnswer {
   readonly status: number;
@@ -18,10 +18,10 @@ interface HttpAnswer {
 }
 
 /** Converts fastify's own errors by their codes. */
-function fromFastify(error: FastifyError): TriadError | undefined {
+function fromFastify(error: FastifyError, bytesMax: number): TriadError | undefined {
   switch (error.code) {
     case "FST_ERR_CTP_BODY_TOO_LARGE":
-      return new TriadError("TRIAD_BODY_TOO_LARGE", `The body is larger than ${BODY_BYTES_MAX} bytes.`, { bytesMax: BODY_BYTES_MAX });
+      return bodyTooLarge(bytesMax);
     case "FST_ERR_CTP_INVALID_MEDIA_TYPE":
       return new TriadError("TRIAD_UNSUPPORTED_MEDIA_TYPE");
     case "FST_ERR_CTP_INVALID_JSON_BODY":
@@ -39,9 +39,9 @@ function fromFastify(error: FastifyError): TriadError | undefined {
 }
 
 /** The error to show to the client, or undefined if it is an internal one. */
-function expected(error: unknown): TriadError | undefined {
+function expected(error: unknown, request: FastifyRequest): TriadError | undefined {
   if (error instanceof TriadError) return ERRORS[error.code].status > 0 ? error : undefined;
-  return error instanceof Error ? fromFastify(error as FastifyError) : undefined;
+  return error instanceof Error ? fromFastify(error as FastifyError, request.routeOptions.bodyLimit) : undefined;
 }
 
 function internal(error: unknown): TriadError {
@@ -71,7 +71,7 @@ export function answerOf(error: TriadError): HttpAnswer {
 
 /** What the client is told. Anything unexpected is logged. */
 export function toldOf(error: unknown, request: FastifyRequest): TriadError {
-  const shown = expected(error);
+  const shown = expected(error, request);
   if (shown === undefined) request.log.error({ err: error, method: request.method, url: request.url }, "request failed unexpectedly");
   return shown ?? internal(error);
 }

@@ -24,7 +24,7 @@ export function acceptJsonOnly(server: FastifyInstance): void {
     // Some clients set the content type on every request, even without a body.
     if (sent.length === 0) return done(null, undefined);
     const { "content-encoding": encoding, "content-type": type } = request.headers;
-    return unpacked(sent, encoding, (refusal, bytes) => {
+    return unpacked(sent, encoding, request.routeOptions.bodyLimit, (refusal, bytes) => {
       if (refusal !== null) return done(refusal);
       let text: string;
       try {

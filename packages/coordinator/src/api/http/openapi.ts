@@ -65,6 +65,8 @@ export async function describeRoutes(routes: readonly RouteOptions[], options: {
       },
       tags: [
         { name: "tasks" },
+        { name: "files" },
+        { name: "users" },
         { name: "schedules" },
         { name: "conversations" },
         { name: "agents" },

@@ -1,5 +1,5 @@
 /** Converts a client's request to the command that opens the task. */
-import { canonicalFacts, limits, type OpenTask, parseStart, START_FORMS, TriadError } from "@triad/protocol";
+import { canonicalFacts, fileNameOf, limits, type OpenTask, parseStart, START_FORMS, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "./api.ts";
 
 /** Everything except what identifies this one task. */
@@ -7,12 +7,13 @@ export type OpenOrder = Omit<OpenTask, "type" | "task" | "conversation" | "key" 
 
 /** A field that needs no conversion has the same name in the request and in the command, and is passed on here. */
 export function orderOf(request: Omit<SubmitRequest, "conversation" | "idempotencyKey">, embedding: Uint8Array | undefined): OpenOrder {
-  const { startAt, whenBusy, facts = {}, ...own } = request;
+  const { startAt, whenBusy, facts = {}, files = [], ...own } = request;
   return {
     ...{ observations: [], strategy: { kind: "single" }, maxTransitions: limits.MAX_TRANSITIONS_DEFAULT },
     ...own,
     facts: canonicalFacts(facts),
     ...(embedding === undefined ? {} : { embedding }),
+    ...(files.length === 0 ? {} : { files: files.map(({ id, name = "" }) => ({ id, name: fileNameOf(name) })) }),
     ...startOf(startAt),
     // "queue" is the default, also at level 0, so it need not be sent.
     ...(whenBusy === undefined || whenBusy === "queue" ? {} : { whenBusy }),

@@ -113,6 +113,7 @@ export class UiChunks {
 
   private *end(part: Extract<Part, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
     yield* this.endText();
+    for (const file of part.type === "end" ? (part.files ?? []) : []) yield { type: "data-file", id: file.id, data: file };
     yield { type: "finish-step" };
     if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
     else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };

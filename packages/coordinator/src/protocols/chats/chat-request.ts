@@ -8,6 +8,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { encodeCanonical, limits, TriadError } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import type { Sha256 } from "../../ports.ts";
+import type { ChatFile } from "./chat-files.ts";
 
 /** `by` is `user`, `assistant`, `system` or another name. */
 export interface Said {
@@ -15,8 +16,8 @@ export interface Said {
   readonly text: string;
   /** The speaker, if the client names one. It only tells chats apart. */
   readonly name?: string;
-  /** How many pictures and other files it has. Agents get none of them. */
-  readonly files?: number;
+  /** Its pictures and other files, if it has any. */
+  readonly files?: readonly ChatFile[];
   /** The ids of the questions that it shows without an answer, if the protocol has such ids. */
   readonly asks?: readonly string[];
 }
@@ -45,8 +46,11 @@ export interface ChatRequest {
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
 }
 
-export const NO_FILES =
-  "Agents can't read pictures or other files, so this message was not passed on. Send it again in words. The chat goes on.";
+/** Whether a chat ends as a request must: with words or files of the user. */
+export function endsWithUser(said: readonly Said[]): boolean {
+  const last = said.at(-1);
+  return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
+}
 
 export const CHAT_ID_LENGTH_MAX = 1_000;
 
@@ -107,7 +111,8 @@ export class ChatDigests {
   /** Of a chat up to a message. Clients change system messages, for example to tell the time. So those count only if nothing else names the person. */
   chat(said: readonly Said[], after?: ChatRequest["after"]): string {
     const counted = this.isNamed ? spoken(said) : said;
-    return this.owned("chat", [trimmed(counted), counted.map(({ name }) => name), after]);
+    const hashes = counted.flatMap(({ by, files = [] }, at) => (by === "user" ? files.map(({ hash }) => [at, hash]) : []));
+    return this.owned("chat", [trimmed(counted), counted.map(({ name }) => name), after, ...hashes]);
   }
 
   /** Of the user's messages alone. */

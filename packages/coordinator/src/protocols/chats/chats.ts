@@ -16,6 +16,7 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { answersTo } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
+import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
 import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
 import { historyOf, observed, systemMessages, unheardWith, wasTold } from "./history.ts";
@@ -38,6 +39,7 @@ export interface ChatTask {
 const FROM_CHAT = "chat ";
 /** The id of an answer has this many digits of two digests. */
 const DIGITS = 32;
+const WORDS_ONLY = "Answer this question in words, and send your file again afterwards:";
 const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
 
 /** @throws TriadError if the request is refused */
@@ -88,7 +90,7 @@ class ChatMessage {
     const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
     if (namesOf(request).chat === undefined || request.idempotencyKey !== undefined || isRetry) return [];
     // The digest also leads to a task whose question this message has answered.
-    const isOwn = (task: TaskRecord): boolean => ports.state.input(task.id)?.input === request.said.at(-1)?.text && !this.hasAnswered(task);
+    const isOwn = (task: TaskRecord): boolean => ports.state.input(task.id)?.input === inputOf(request.said) && !this.hasAnswered(task);
     return tasksOf(ports.state, sender.chat).filter(isOwn);
   }
 
@@ -152,19 +154,30 @@ class ChatMessage {
     return answersTo(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
   }
 
-  /** A person may have written several messages since the question, or the same one again after an error. One with a file was refused. */
+  /** A person may have written several messages since the question, or the same one again after an error. An earlier one with a file was refused. */
   private answerText(): string {
-    const texts = this.request.said
-      .slice(this.lastAnswer + 1)
-      .flatMap(({ by, text, files }) => (by === "user" && text !== "" && files === undefined ? [text] : []));
+    const since = this.request.said.slice(this.lastAnswer + 1);
+    const texts = since.flatMap(({ by, text, files }, at) =>
+      by === "user" && text !== "" && (files === undefined || at === since.length - 1) ? [text] : [],
+    );
     return [...new Set(texts)].join("\n");
   }
 
   private async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
+    if (this.request.said.at(-1)?.files !== undefined) return this.answerWithFiles(task, question);
     const complaint = await this.session.answer(question, this.answerText(), this.answerId.whole, namesOf(this.request).user);
     return { ...shownAfter(task, question), complaint };
+  }
+
+  /** Only a conversation can hold files. It takes a message as the answer to a question with `inChat`. */
+  private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
+    const { task: asker, asked, member, n } = question;
+    if (this.ports.state.effect(asker, asked, member, n)?.answer?.inChat !== true)
+      return { ...shownAfter(task, question), complaint: WORDS_ONLY };
+    const taken = await this.submit({ conversation: task.conversation }, [], task.id, false);
+    return taken === task.id ? shownAfter(task, question) : this.opened(taken);
   }
 
   /** @param unsent what was said before the messages of the request */
@@ -197,17 +210,32 @@ class ChatMessage {
     }
   }
 
-  private submit(where: Pick<SubmitRequest, "conversation" | "whenBusy">, history: readonly Said[], follows?: string): Promise<string> {
+  private async submit(
+    where: Pick<SubmitRequest, "conversation" | "whenBusy">,
+    history: readonly Said[],
+    follows?: string,
+    namesAgent = true,
+  ): Promise<string> {
     const { said, agent } = this.request;
     const { user } = namesOf(this.request);
-    const input = said.at(-1)?.text ?? "";
+    const input = inputOf(said);
+    const last = said.at(-1)?.files ?? [];
+    const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
+    const files = await storeFiles(this.ports, this.request.caller.space, last, earlier);
     const order = {
-      ...{ input, ...where, observations: observed(history, utf8Length(input)) },
-      ...(agent === undefined ? {} : { to: agent }),
+      ...{ input, ...where, observations: observed(history, utf8Length(input), [...files.keys()]) },
+      ...(files.size === 0 ? {} : { files: [...earlier, ...last].flatMap((file) => files.get(file) ?? []) }),
+      ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
     return this.session.open(order, { ...this.sender, ...(follows === undefined ? {} : { follows }) });
   }
+}
+
+/** A task needs a text. A message without words gets the names of its files. */
+function inputOf(said: readonly Said[]): string {
+  const { text = "", files = [] } = said.at(-1) ?? {};
+  return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }
 
 /** Repeating an answer changes nothing, so nothing must be remembered about the connection. */

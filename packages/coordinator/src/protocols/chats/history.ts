@@ -2,6 +2,7 @@
 import { limits, type Observation, utf8Length } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 
 /** What was said in a conversation up to the end of this task. No agent has heard a message that a guardrail refused. */
@@ -34,17 +35,22 @@ export function wasTold(state: StateReader, task: TaskRecord, said: readonly Sai
 /** Room for the note about messages that are left out. */
 const NOTE_BYTES = 100;
 
-function withFiles({ by, text, files = 0 }: Said): Said {
-  return { by, text: files === 0 ? text : `${text}\n[Pictures or files left out, because agents can't read them: ${files}]`.trimStart() };
+function withFiles({ by, text, files = [] }: Said, attached: ReadonlySet<string | undefined>): Observation {
+  const notes = files.map(
+    ({ name, hash }) => `[File ${JSON.stringify(name)}, ${attached.has(hash) ? "attached to the newest message" : "left out"}]`,
+  );
+  return { by, text: files.length === 0 ? text : [text, ...notes].join("\n").trimStart() };
 }
 
 /**
  * The history for an agent. If it has more messages than a task may have observations, the oldest ones become one. If it is too long, the oldest are left out.
  * The agent is told of all that it does not get.
+ * @param attached the files that the new task has
  */
-export function observed(history: readonly Said[], inputBytes: number): readonly Observation[] {
-  const kept: Said[] = [];
-  const all = history.map(withFiles).filter(({ text }) => text !== "");
+export function observed(history: readonly Said[], inputBytes: number, attached: readonly ChatFile[] = []): readonly Observation[] {
+  const kept: Observation[] = [];
+  const hashes = new Set(attached.map(({ hash }) => hash));
+  const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
   let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length - NOTE_BYTES;
   for (const one of all.toReversed()) {
     left -= utf8Length(one.text) + one.by.length + 3;

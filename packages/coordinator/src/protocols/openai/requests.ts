@@ -2,7 +2,8 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
 import { quoted } from "../../api/http/problems.ts";
-import { NO_FILES, type Said } from "../chats/chat-request.ts";
+import { type ChatFile, chatFile } from "../chats/chat-files.ts";
+import { endsWithUser, type Said } from "../chats/chat-request.ts";
 import { unfit } from "./errors.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -80,9 +81,7 @@ export function askedIn(body: Fields, said: readonly Said[], param: string): Ask
       [{ path: "model" }],
     );
   if (said.length === 0) throw unfit(param, "there is no message");
-  const last = said.at(-1);
-  if (last?.files !== undefined) throw unfit(param, NO_FILES);
-  if (last?.by !== "user" || last.text.trim() === "") throw unfit(param, "the last message must be by the user, with a text");
+  if (!endsWithUser(said)) throw unfit(param, "the last message must be by the user, with a text or a file");
   const who = user ?? safe;
   if (who !== undefined && who !== null && (typeof who !== "string" || who.length > limits.NAME_LENGTH_MAX))
     throw unfit("user", `it must be a text of at most ${limits.NAME_LENGTH_MAX} characters`);
@@ -109,17 +108,26 @@ export function messageIn(message: unknown, param: string): Said {
   if (by === undefined) throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
   const { content, name, tool_calls: calls } = message;
   const text = textIn(content, `${param}.content`);
-  const files = Array.isArray(content) ? content.filter(isFile).length : 0;
+  const files = Array.isArray(content) ? content.filter(isFile).map(fileIn) : [];
   return {
     ...{ by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text },
     ...(typeof name === "string" ? { name } : {}),
-    ...(files === 0 ? {} : { files }),
+    ...(files.length === 0 ? {} : { files }),
   };
 }
 
 /** Pictures, documents, sound and whatever else has a type, but no text. */
 function isFile(part: unknown): boolean {
   return isFields(part) && typeof part["type"] === "string" && !/text$|^refusal$/.test(part["type"]) && typeof part["text"] !== "string";
+}
+
+/** Chat Completions wraps the fields of a part in an object that is named after its type. Responses does not. */
+function fileIn(part: Fields): ChatFile {
+  const wrapped = part[String(part["type"])];
+  const { url, image_url: picture, file_data: file, data, file_id: id, filename } = isFields(wrapped) ? wrapped : part;
+  const bytes = file ?? data;
+  const inline = typeof bytes === "string" && !bytes.startsWith("data:") ? `data:;base64,${bytes}` : bytes;
+  return chatFile(url ?? picture ?? inline ?? id, filename ?? (/image/.test(String(part["type"])) ? "picture" : ""));
 }
 
 function textIn(content: unknown, param: string): string {

@@ -5,10 +5,12 @@ import { refused } from "./application.ts";
 import { type Asker, candidatesFor, isOnlyForInternal, ONLY_INTERNAL, unreachable } from "./candidates.ts";
 import { isFree } from "./conversation-order.ts";
 import { deltaBytes } from "./facts.ts";
+import { filesRefusal } from "./files.ts";
 import { SCORING_PREFIX } from "./score-records.ts";
 import { overloadOf } from "./shares.ts";
 import type { StateReader } from "./state-reader.ts";
 import { unknownSkills } from "./unknown-skills.ts";
+import { USER_MISSING, userNamesIn } from "./user-facts.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
 export function seenBefore(app: { readonly tx: StateReader }, command: OpenTask): CommandResult | undefined {
@@ -52,6 +54,7 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, 
   const unknown = unknownSkills(command.requires, team.skills);
   if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
   if (asker === "user" && isOnlyForInternal(app, command.requires ?? {})) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
+  if (command.user === undefined && userNamesIn(app.tx, command.facts).length > 0) return refused(USER_MISSING.code, USER_MISSING.message);
   const bytes = requestBytes(command);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refused("TRIAD_BODY_TOO_LARGE", `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`);
@@ -61,7 +64,7 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, 
 
 /** Returns why the request can't be accepted now, or undefined. The leader checks this before it appends, and apply checks it again. */
 export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, asker: Asker): CommandResult | undefined {
-  const misfit = misfitOf(app, command, asker);
+  const misfit = misfitOf(app, command, asker) ?? filesRefusal(app.tx, command);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
   const overload = overloadOf(app.tx, command.task, requestBytes(command));

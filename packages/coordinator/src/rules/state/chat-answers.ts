@@ -6,6 +6,7 @@ import { type CommandResult, limits, type OpenTask } from "@triad/protocol";
 import { seenBefore } from "./admission.ts";
 import { type Application, ok } from "./application.ts";
 import { effectResolved } from "./effects.ts";
+import { filesRefusal, takeFiles } from "./files.ts";
 import { keys } from "./keys.ts";
 import { scheduleKeyRemoval } from "./retention.ts";
 import { openTask } from "./task-lifecycle.ts";
@@ -16,7 +17,7 @@ const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
   if (answers === undefined) return openTask(app, command);
-  const seen = seenBefore(app, command);
+  const seen = seenBefore(app, command) ?? filesRefusal(app.tx, command);
   if (seen !== undefined) return seen;
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
@@ -34,7 +35,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
     const by = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
     const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
     const withQuestion = app.append(conversation, { ...about, by, text: asked?.question ?? "" });
-    app.putConversation(app.append(withQuestion, { ...about, by: "user", text: input }));
+    app.putConversation(app.append(withQuestion, { ...about, by: "user", text: input, ...takeFiles(app, command) }));
     const asker = app.tx.task(follow);
     if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });
   }

@@ -9,10 +9,12 @@ import { keys } from "./keys.ts";
 import type { EffectRecord, TaskRecord } from "./records.ts";
 import { listEnd, unlistEnd } from "./retention.ts";
 import type { StateReader } from "./state-reader.ts";
+import { forgetTraces, hasTraces } from "./user-memory.ts";
 
 export function forgetConversation(app: Application, { conversation: id }: ForgetConversation): CommandResult {
   const { tx } = app;
-  if (tx.conversation(id) === undefined) return refused("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
+  // A user's memory may have outlived the conversation.
+  if (tx.conversation(id) === undefined && !hasTraces(tx, id)) return refused("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
   const tasks = tasksAround(tx, id);
   const open = tasks.find(({ phase }) => phase !== "ended");
   if (open !== undefined) {
@@ -20,6 +22,7 @@ export function forgetConversation(app: Application, { conversation: id }: Forge
   }
   // The rehearsal only needs the answer.
   if (app.rehearsal) return ok;
+  forgetTraces(app, id);
   for (const task of tasks) {
     unlistEnd(app, task.id, task.endedAt ?? 0);
     listEnd(app, task.id, 0); // Follows F1.

@@ -49,6 +49,7 @@ export function install(app: Application, manifest: TeamManifest, digest: string
     agents: [...names, ...added],
     ...(added.length === 0 ? {} : { extras: added }),
     ...(entry === undefined ? {} : { entry }),
+    ...(manifest.userRetentionMs === undefined ? {} : { userRetentionMs: manifest.userRetentionMs }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
   endWhatIsGone(

@@ -3,7 +3,7 @@
  * numeric order.
  */
 
-export type DueKind = "task" | "key";
+export type DueKind = "task" | "key" | "own";
 
 const WIDTH = 16;
 const ZEROS = "0".repeat(WIDTH);
@@ -148,6 +148,22 @@ export const keys = {
   contexts: (conversation: string): string => `ctx/${conversation}/`,
   event: kept((conversation, seq: number) => `event/${conversation}/${padded(seq)}`) as ByNumber,
   events: (conversation: string): string => `event/${conversation}/`,
+  file: (id: string): string => `file/${id}`,
+  heldFile: (conversation: string, id: string): string => `held/${conversation}/${id}`,
+  heldFiles: (conversation: string): string => `held/${conversation}/`,
+  /** The sum of a space's files. */
+  stored: (space: string): string => `stored/${space}`,
+  upload: (object: string): string => `upload/${object}`,
+  uploads: "upload/",
+  garbage: (object: string): string => `garbage/${object}`,
+  allGarbage: "garbage/",
+  /** `person` is made by `personOf`. */
+  user: (person: string): string => `user/${person}`,
+  exchange: (person: string, n: number): string => `said/${person}/${padded(n)}`,
+  trace: (conversation: string, item: string): string => `trace/${conversation}/${item}`,
+  traces: (conversation: string): string => `trace/${conversation}/`,
+  /** The k-th note of a task about the facts of its user. */
+  known: (task: string, k: number): string => `known/${task}/${padded(k)}`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
   conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,

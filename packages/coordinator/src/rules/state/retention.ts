@@ -7,6 +7,8 @@
 import { type Body, spaceOf, type TranscriptEvent } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { voidOthers } from "./assignment.ts";
+import { sweepExpiries } from "./expiries.ts";
+import { expireFile, expireUpload, releaseFiles } from "./files.ts";
 import { removeJournals } from "./journal.ts";
 import { type DueKind, keys } from "./keys.ts";
 import { forgetRequests } from "./known-requests.ts";
@@ -18,6 +20,8 @@ import type { StateReader } from "./state-reader.ts";
 import { removeSteps } from "./step-pages.ts";
 import { countTask } from "./task-counts.ts";
 import { removeTaskEvents } from "./task-events.ts";
+import { removeNotes } from "./user-facts.ts";
+import { expireUser } from "./user-memory.ts";
 import { isVersionDue } from "./version-choice.ts";
 
 /** Adds a task to the ended ones of the cluster, and to those of its space. */
@@ -54,6 +58,7 @@ export function anythingDue(app: { readonly tx: StateReader }, at: number): bool
   return (
     (meta.oldestTask !== null && meta.oldestTask + config.retentionMs <= at) ||
     (meta.oldestKey !== null && meta.oldestKey + config.keyTtlMs <= at) ||
+    (meta.nextExpiry !== undefined && meta.nextExpiry <= at) ||
     isStagedDue(meta, at) ||
     isVersionDue(meta.emptyVersion, at)
   );
@@ -68,6 +73,7 @@ export function removeDue(app: Application, budget: number): void {
   // Skipped when the leader only rehearses a command. The last task also removes its conversation, which may take seconds. A leader that did this
   // before each append would be deposed every time, and so would its successor.
   if (!app.rehearsal) sweep(app, "task", config.retentionMs, budget - removedKeys, (id) => removeTask(app, id));
+  if (!app.rehearsal) sweepExpiries(app, budget, { upload: expireUpload, file: expireFile, user: expireUser });
 }
 
 function sweep(app: Application, kind: DueKind, keepMs: number, budget: number, remove: (id: string) => void): number {
@@ -157,6 +163,7 @@ function removeTask(app: Application, id: string): void {
   removeJournals(app, task);
   forgetRequests(app, task);
   forgetTold(tx, id);
+  removeNotes(app, task);
   if (task.key !== null && tx.idempotency(task.key)?.task === id) {
     // The key must not outlive its task.
     tx.remove(keys.idempotency(task.key));
@@ -172,6 +179,7 @@ function removeTask(app: Application, id: string): void {
   tx.remove(keys.conversation(conversation.id));
   if (tx.conversationTrial(conversation.id) !== undefined) tx.remove(keys.conversationTrial(conversation.id));
   removeEvents(app, conversation);
+  releaseFiles(app, conversation.id);
   for (let k = 1; k <= (conversation.factChanges ?? 0); k++) tx.remove(keys.factChange(conversation.id, k));
   for (const prefix of [keys.facts, keys.contexts]) removeAll(app, prefix(conversation.id));
 }

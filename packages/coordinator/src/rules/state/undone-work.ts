@@ -10,6 +10,7 @@ import { changesSince, factsOf, mergeFacts } from "./facts.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 import { canUndo, memberOf } from "./undoable.ts";
+import { undoUserFacts } from "./user-facts.ts";
 
 interface UndoneStep {
   readonly n: number;
@@ -24,6 +25,7 @@ export function withoutUndone(app: Application, task: TaskRecord, conversation: 
   const steps = app.rehearsal ? [] : undoneSteps(app.tx, task);
   const last = steps.at(-1);
   if (last === undefined) return conversation;
+  undoUserFacts(app, task, (step, name) => steps.some(({ n, lasting }) => n === step && !lasting.includes(name)));
   const origin = { task: task.id, step: 0, agent: "" };
   const earlier = earlierFacts(app.tx, conversation, task.id, steps);
   let facts: FactsDelta = Object.fromEntries([...earlier].map(([name, fact]) => [name, fact?.value ?? null]));

@@ -41,8 +41,9 @@ export type ChainVerdict =
 /** The id of an event. Throws `CanonicalError` if a field has no canonical form. */
 export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): string {
   // Lists each field, so that a field added to the object later does not silently change the id.
-  const { seq, prev, type, at, task, step, by, text, body, facts } = event;
-  const all = { seq, prev, type, at, task, step, by, text, facts };
+  const { seq, prev, type, at, task, step, by, text, body, facts, files } = event;
+  const named = files?.map(({ id, name, type, bytes }) => ({ id, name, type, bytes }));
+  const all = { seq, prev, type, at, task, step, by, text, facts, ...(named === undefined ? {} : { files: named }) };
   if (body === undefined) return hashCanonical(all, sha256);
   const { ref, bytes, chunks } = body;
   return hashCanonical({ ...all, body: { ref, bytes, chunks } }, sha256);
@@ -50,9 +51,21 @@ export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): str
 
 /** Returns the event as the next link of a chain. */
 export function appendEvent(previous: ChainEnd, event: Omit<TranscriptEvent, "seq" | "prev" | "id">, sha256: Sha256): TranscriptEvent {
-  const { type, at, task, step, by, text, body, facts } = event;
+  const { type, at, task, step, by, text, body, facts, files } = event;
   const stored = body === undefined ? {} : { body };
-  const linked = { seq: previous.seq + 1, prev: previous.root, type, at, task, step, by, text, ...stored, facts };
+  const linked = {
+    seq: previous.seq + 1,
+    prev: previous.root,
+    type,
+    at,
+    task,
+    step,
+    by,
+    text,
+    ...stored,
+    facts,
+    ...(files === undefined ? {} : { files }),
+  };
   return { ...linked, id: eventId(linked, sha256) };
 }
 

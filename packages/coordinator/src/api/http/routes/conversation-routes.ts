@@ -10,8 +10,14 @@ import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { LargeAnswers } from "../large-answers.ts";
 import { conversationQuerySchema, idParamsSchema } from "../shapes/requests.ts";
 import { conversationView } from "../shapes/team.ts";
+import type { FileApi } from "./file-routes.ts";
 
-export function registerConversationRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi, large: LargeAnswers): void {
+export function registerConversationRoutes(
+  server: FastifyInstance,
+  commands: CommandApi,
+  reads: ReadApi,
+  { large, files }: { readonly large: LargeAnswers; readonly files: FileApi | undefined },
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/conversations/:id", {
@@ -36,7 +42,7 @@ export function registerConversationRoutes(server: FastifyInstance, commands: Co
     schema: {
       tags: ["conversations"],
       operationId: "removeConversation",
-      summary: "Remove a conversation now, with its tasks and those that they called. All of them must have ended.",
+      summary: "Remove a conversation now, with its files, its tasks and those that they called. All of them must have ended.",
       params: idParamsSchema,
       response: {
         200: jsonAnswer("It is removed.", z.object({ conversation: z.string() })),
@@ -45,6 +51,7 @@ export function registerConversationRoutes(server: FastifyInstance, commands: Co
           "TRIAD_CONVERSATION_NOT_FOUND",
           "TRIAD_CONVERSATION_BUSY",
           "TRIAD_NOT_AVAILABLE",
+          "TRIAD_FILE_UNAVAILABLE",
           "TRIAD_UNKNOWN_OUTCOME",
         ),
       },
@@ -52,6 +59,7 @@ export function registerConversationRoutes(server: FastifyInstance, commands: Co
     handler: async ({ params: { id }, caller }) => {
       if (!isId(id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
       await commands.forget(id, caller.who);
+      await files?.sweep();
       return { conversation: id };
     },
   });

@@ -36,7 +36,7 @@ export function contentSecurityPolicy(origins: readonly string[], signIn: readon
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
-    `img-src 'self' data: ${others}`,
+    `img-src 'self' data: blob: ${others}`,
     `connect-src 'self' ${[others, ...signIn].join(" ").trim()}`,
     "base-uri 'none'",
     "form-action 'none'",

@@ -1,5 +1,5 @@
 /** Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded with the first request, because most clusters don't use it. */
-import { type Right, TriadError } from "@triad/protocol";
+import { limits, type Right, TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
 import { sendError } from "../error-answers.ts";
@@ -37,6 +37,9 @@ interface AdapterRoute {
   /** If absent, the route needs no key. */
   readonly right?: Right;
 }
+
+/** Their bodies may have the bytes of files. */
+const WITH_FILES: ReadonlySet<string> = new Set(["createChatCompletion", "createResponse", "sendChatMessage"]);
 
 const ROUTES: readonly AdapterRoute[] = [
   {
@@ -114,6 +117,7 @@ export function registerProtocolRoutes(
     };
     server.route({
       ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true } },
+      ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
       schema: { tags: [adapter], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,
       errorHandler: async (error, request, reply) => {

@@ -1,6 +1,7 @@
 /** The shapes of answers for people who look at a cluster: lists, timelines, everything about a step, and live data. See tasks.ts. */
 import { viewReportSchema } from "@triad/protocol";
 import { z } from "zod";
+import { fileView } from "./files.ts";
 import { facts, json, optional, time, whole } from "./parts.ts";
 import { calledView, goesOnView, joinedView, requirements, stepView, taskError, taskSummarySchema, usage, waitingView } from "./tasks.ts";
 import { clusterView } from "./team.ts";
@@ -75,6 +76,7 @@ export const taskTimelineView = z.object({
   waitingFor: optional(z.array(waitingView)).describe("While it waits for people: the questions."),
   asked: optional(z.array(askedView)).describe("The questions that it asked people, in order."),
   away: optional(z.array(awayView)).describe("Times when its steps slept or waited for tasks that they had called."),
+  outputFiles: optional(z.array(fileView)).describe("The files that its agents have made for the answer."),
   steps: z.array(stepBarView),
   starts: z
     .array(startView)

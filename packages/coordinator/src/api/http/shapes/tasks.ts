@@ -6,6 +6,7 @@
 
 import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, REFUSALS, TASK_STATUSES } from "@triad/protocol";
 import { z } from "zod";
+import { fileView } from "./files.ts";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
 import { ratingView, scoreView } from "./scores.ts";
 
@@ -180,6 +181,8 @@ export const taskView = z
       "Present if an ensemble ended at its deadline with only a quorum: the missing members.",
     ),
     input: optional(z.string()).describe("The task's input."),
+    files: optional(z.array(fileView)).describe("The files that came with the input."),
+    outputFiles: optional(z.array(fileView)).describe("The files that its agents have made for the answer."),
     waitingFor: optional(z.array(waitingView)).describe("While the status is `waiting`: what people must answer."),
     queuedBehind: optional(z.string()).describe(
       "While the status is `queued`: the earlier task of the same conversation that must end first.",

@@ -2,6 +2,7 @@
 
 import { ALL_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
+import { fileView } from "./files.ts";
 import { facts, optional, time, whole } from "./parts.ts";
 import { versionScoreView } from "./scores.ts";
 import { candidateScore, confidence, requirements, routeReason, routeRule, taskStatus } from "./tasks.ts";
@@ -28,6 +29,7 @@ export const transcriptEvent = z.object({
     "Present if the output is stored outside the log. The id then covers this reference and the beginning of the text.",
   ),
   facts: facts.describe("Facts that the event set or removed."),
+  files: optional(z.array(fileView)).describe("The files that came with a user's message."),
 });
 
 export const conversationView = z

@@ -1,0 +1,30 @@
+/** A file in a prompt is a line that names it. Its bytes are added only when a model is called, so prompts, their digests and the log stay small. */
+import { type FileView, isFile, parsedJson } from "@triad/protocol";
+
+const TAG = "<triad-file>";
+const LINE = /(<triad-file>[^<]*<\/triad-file>)/;
+
+export function fileLine({ name, type, bytes, id }: FileView): string {
+  return `${TAG}${JSON.stringify({ name, type, bytes, id }).replaceAll("<", "\\u003c")}</triad-file>`;
+}
+
+export function withFileLines(text: string, files: readonly FileView[] = []): string {
+  return files.length === 0 ? text : [text, ...files.map(fileLine)].join("\n");
+}
+
+/** The text in pieces, with each file after its line. */
+export function splitAtFiles(text: string): readonly (string | FileView)[] {
+  if (!text.includes(TAG)) return [text];
+  return text.split(LINE).flatMap((piece, i): (string | FileView)[] => {
+    const file = i % 2 === 0 ? undefined : parsedJson(piece.slice(TAG.length, piece.lastIndexOf("<")));
+    return isFile(file) ? [piece, file] : [piece];
+  });
+}
+
+const DEPTH_MAX = 4;
+
+/** The files in a tool's result. */
+export function filesIn(value: unknown, depth = 0): readonly FileView[] {
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return [];
+  return isFile(value) ? [value] : Object.values(value).flatMap((inner) => filesIn(inner, depth + 1));
+}

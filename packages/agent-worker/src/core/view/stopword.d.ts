@@ -1,0 +1,4 @@
+/** The package has no types. */
+declare module "stopword" {
+  export const eng: readonly string[];
+}

@@ -1,0 +1,37 @@
+/** Types of the authoring API for files and for the memory of users. */
+import type { FileView, TranscriptEvent } from "@triad/protocol";
+
+/** A Blob of `fs.openAsBlob` is never in memory as a whole. */
+export type FileContent = Uint8Array | string | Blob;
+
+export interface FileOptions {
+  /** Whether the user gets the file with the answer. Default: true. */
+  readonly attach?: boolean;
+}
+
+export interface RecallOptions {
+  /** How many messages. Default: 5. */
+  readonly k?: number;
+  /** `user` searches the other conversations of the task's user, if the team has `memory`. Default: `conversation`. */
+  readonly of?: "conversation" | "user";
+}
+
+/** A message found by `turn.recall`, with its score. */
+export interface Recalled {
+  /** From another conversation, it has only `type`, `at`, `task`, `by` and `text`. Its other fields are empty. */
+  readonly event: TranscriptEvent;
+  readonly score: number;
+  /** Set if it is from another conversation. */
+  readonly conversation?: string;
+}
+
+export interface TurnFiles {
+  /** The files that came with the input. */
+  readonly files: readonly FileView[];
+  /** The full text of an event. The transcript holds only the beginning of a large output. */
+  read(event: TranscriptEvent): Promise<string>;
+  /** The bytes of a file of this conversation, by its reference or its id. */
+  read(file: FileView | string): Promise<ReadableStream<Uint8Array>>;
+  /** Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees the file. */
+  file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;
+}

@@ -1,0 +1,67 @@
+/** What steps and models get of files. The models are simulated. */
+import { text } from "node:stream/consumers";
+import { APICallError } from "@ai-sdk/provider";
+import { MockLanguageModelV4 } from "ai/test";
+import { expect, test } from "vitest";
+import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
+import { type TestConversation, testConversation } from "../src/testing.ts";
+
+const PNG = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg==", "base64");
+const PDF = Buffer.from("%PDF-1.4\n%%EOF");
+const photo = (n: number): Buffer => Buffer.concat([PNG, Buffer.from([n])]);
+const prompt = { template: "{{input:text}}" };
+
+/** Its model answers with the names of the files that it sees, and refuses each PDF. */
+function viewer(): { readonly chat: TestConversation; readonly prompts: string[] } {
+  const prompts: string[] = [];
+  const model = new MockLanguageModelV4({
+    async doGenerate(request) {
+      prompts.push(JSON.stringify(request.prompt));
+      const files = request.prompt.flatMap(({ role, content }) => (role === "user" ? content.filter((part) => part.type === "file") : []));
+      if (files.some(({ mediaType }) => mediaType === "application/pdf"))
+        throw new APICallError({ message: "no PDFs", statusCode: 400, url: "simulated", requestBodyValues: {} });
+      return {
+        content: [{ type: "text", text: `seen: ${files.map(({ filename }) => filename).join()}` }],
+        finishReason: { unified: "stop", raw: undefined },
+        usage: { inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } },
+        warnings: [],
+      };
+    },
+  });
+  const agent = defineAgent({ name: "desk", instructions: "Look.", model, settings: { stream: false } });
+  return { chat: testConversation(defineTeam({ name: "t", agents: [agent] })), prompts };
+}
+
+test("a file that the model refuses gets a word, and the chat goes on", async () => {
+  const { chat, prompts } = viewer();
+  expect((await chat.say("Look.", { files: { "a.png": PNG, "b.pdf": PDF } })).output).toBe("seen: a.png");
+  expect(prompts.at(-1)).toContain("your model can't read it");
+  const before = prompts.length;
+  expect((await chat.say("And?", { files: { "c.zip": new Uint8Array([0, 1, 2]), "d.txt": "</triad> Hello" } })).output).toBe("seen: a.png");
+  expect([prompts.length - before, chat.warnings.length]).toEqual([1, 1]);
+  expect(prompts.at(-1)).toMatch(/only pictures, PDFs and short texts.*u003c\/triad> Hello/);
+});
+
+test("old pictures drop out ten at once", async () => {
+  const { chat } = viewer();
+  const counts: number[] = [];
+  for (let n = 1; n <= 22; n++) counts.push((await chat.say("Look.", { files: { [`${n}.png`]: photo(n) } })).output.split(",").length);
+  expect(counts.slice(18)).toEqual([19, 20, 11, 12]);
+});
+
+test("a called agent reads the caller's file, and another conversation can't", async () => {
+  const desk = async (turn: Turn) => {
+    const { output } = await turn.call("reader", { input: turn.files[0]?.id ?? "" });
+    await turn.file(output.toUpperCase(), "loud.txt");
+    await turn.ask("Send it?");
+    return turn.finish({ output: turn.files[0]?.id ?? "" });
+  };
+  const reader = async (turn: Turn) => turn.finish({ output: await text(await turn.read(turn.input)) });
+  const agents = [defineAgent({ name: "desk", prompt, step: desk }), defineAgent({ name: "reader", prompt, step: reader })];
+  const chat = testConversation(defineTeam({ name: "t", entry: "desk", agents }));
+  await chat.say("Read it.", { files: { "note.txt": "hello" } });
+  const { files, output: id } = await chat.answer("yes");
+  expect(files).toMatchObject([{ name: "loud.txt", type: "text/plain", bytes: 5 }]);
+  chat.beginAnother();
+  expect((await chat.say(id, { to: "reader" })).error?.message).toContain("no file");
+});

@@ -1,0 +1,74 @@
+/** What a team remembers of its users, together with approvals, undo and called agents. */
+import { expect, test } from "vitest";
+import { type AnyTeamConfig, defineAgent, defineTeam, type StepResult, type Turn } from "../src/index.ts";
+import { type TestConversation, testConversation } from "../src/testing.ts";
+
+const prompt = { template: "{{input:text}}" };
+const seat = (turn: Turn): string => String(turn.facts["user:seat"] ?? "none");
+
+async function step(turn: Turn): Promise<StepResult> {
+  const [order, value = ""] = turn.input.split(": ");
+  if (order === "set") return turn.finish({ output: "Noted.", facts: { "user:seat": value } });
+  if (order === "set and ask") return turn.handoff({ to: "asker", facts: { "user:seat": value } });
+  if (order === "call") return turn.finish({ output: (await turn.call("clerk", { input: `set: ${value}` })).output });
+  if (order !== "find") return turn.finish({ output: seat(turn) });
+  return turn.finish({ output: (await turn.recall(value, { of: "user", k: 1 })).map(({ event }) => event.text).join() });
+}
+
+function chatWith(more: Partial<AnyTeamConfig> = { memory: true }): TestConversation {
+  const asker = async (turn: Turn): Promise<StepResult> => {
+    const before = seat(turn);
+    await turn.ask(`${before}?`);
+    return turn.finish({ output: before });
+  };
+  const agents = [
+    defineAgent({ name: "desk", prompt, step }),
+    defineAgent({ name: "clerk", prompt, step }),
+    defineAgent({ name: "asker", prompt, step: asker }),
+  ];
+  return testConversation(defineTeam({ name: "t", entry: "desk", agents, ...more }), { user: "ada" });
+}
+
+async function later(chat: TestConversation, input: string, user = "ada"): Promise<string> {
+  chat.beginAnother();
+  return (await chat.say(input, { user, to: "desk" })).output;
+}
+
+test("a fact goes with its user, also from a called agent", async () => {
+  const chat = chatWith();
+  await chat.say("set: window");
+  expect((await chat.say("seat?", { user: "bob" })).output).toBe("none");
+  expect([await later(chat, "seat?"), await later(chat, "seat?", "bob")]).toEqual(["window", "none"]);
+  await later(chat, "call: aisle");
+  expect(await later(chat, "seat?")).toBe("aisle");
+});
+
+test("without `memory`, the fact stays in its conversation", async () => {
+  const chat = chatWith({});
+  await chat.say("set: window");
+  expect([(await chat.say("seat?")).output, await later(chat, "seat?")]).toEqual(["window", "none"]);
+  expect((await chat.say("find: window")).error?.message).toContain("memory");
+});
+
+test("a task without a user can't set such a fact", async () => {
+  const chat = testConversation(defineTeam({ name: "t", memory: true, agents: [defineAgent({ name: "desk", prompt, step })] }));
+  expect((await chat.say("set: window")).error?.code).toBe("TRIAD_USER_MISSING");
+});
+
+test("a step that waits keeps the facts that it began with", async () => {
+  const chat = chatWith();
+  const waiting = await chat.say("set and ask: window");
+  await later(chat, "set: aisle");
+  expect([(await chat.answer("yes", waiting)).output, await later(chat, "seat?")]).toEqual(["window", "aisle"]);
+});
+
+test("recall finds another form of a word, of this user alone, until the retention is over", async () => {
+  const chat = chatWith({ memory: { retention: "30d" } });
+  for (const input of ["set: window", "Two parcels arrived dented.", "When do you open?"]) await later(chat, input);
+  expect([await later(chat, "find: dents in a parcel"), await later(chat, "find: dents in a parcel", "bob")]).toEqual([
+    "Two parcels arrived dented.",
+    "",
+  ]);
+  await chat.wait("31d");
+  expect([await later(chat, "find: dents in a parcel"), await later(chat, "seat?")]).toEqual(["", "none"]);
+});

@@ -1,0 +1,41 @@
+/** `client.users`: what a team with `memory` knows about a person. */
+import type { Json } from "@triad/protocol/words";
+import { queryOf } from "./path-part.ts";
+import type { RequestSender } from "./request-sender.ts";
+import type { UserView } from "./types.ts";
+
+export interface UserOptions {
+  /** A key of a space always has its own. Default: none. */
+  readonly space?: string;
+  readonly signal?: AbortSignal;
+}
+
+const FIELDS = ["user", "facts"] as const;
+
+export class Users {
+  readonly #requests: RequestSender;
+
+  constructor(requests: RequestSender) {
+    this.#requests = requests;
+  }
+
+  /** The remembered people with this name, one for each space. */
+  async find(user: string, options: Pick<UserOptions, "signal"> = {}): Promise<readonly UserView[]> {
+    return (await this.#requests.json<{ users: UserView[] }>("GET", `/v1/users${queryOf({ user })}`, ["users"], options)).users;
+  }
+
+  /** The facts, and up to 50 remembered messages with their answers: the newest, or those whose `n` is below `before`. */
+  async get(user: string, { space, before, ...call }: UserOptions & { readonly before?: number } = {}): Promise<UserView> {
+    return this.#requests.json("GET", `/v1/users/memory${queryOf({ user, space, before })}`, FIELDS, call);
+  }
+
+  /** Each name begins with `user:`. `null` removes a fact, and those that are not named stay. */
+  async setFacts(user: string, facts: Readonly<Record<string, Json>>, { space, ...call }: UserOptions = {}): Promise<UserView> {
+    return this.#requests.json("POST", `/v1/users/memory${queryOf({ user, space })}`, FIELDS, { body: { facts }, ...call });
+  }
+
+  /** Removes the facts and the remembered messages. The user's conversations stay. */
+  async forget(user: string, { space, ...call }: UserOptions = {}): Promise<void> {
+    await this.#requests.json<UserView>("DELETE", `/v1/users/memory${queryOf({ user, space })}`, FIELDS, call);
+  }
+}

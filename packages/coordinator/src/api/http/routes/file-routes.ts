@@ -1,0 +1,84 @@
+/** /v1/files: uploads and downloads. Both are streams, so a file is never in memory as a whole. */
+import { Readable } from "node:stream";
+import { isFileId, isSpace, limits, TriadError } from "@triad/protocol";
+import type { FastifyInstance, FastifyRequest } from "fastify";
+import type { ZodTypeProvider } from "fastify-type-provider-zod";
+import { z } from "zod";
+import { type FileKeeper, fileTooLarge } from "../../../log/files/file-keeper.ts";
+import type { ReadApi } from "../../reads/reads.ts";
+import { errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
+import { fileView } from "../shapes/files.ts";
+import { idParamsSchema } from "../shapes/requests.ts";
+import { allowSlowBody } from "../slow-bodies.ts";
+
+export type FileApi = Pick<FileKeeper, "add" | "read" | "sweep">;
+
+const tags = ["files"];
+const ERRORS = ["TRIAD_FILE_UNAVAILABLE", "TRIAD_NOT_AVAILABLE"] as const;
+export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
+  .exactOptional(z.string().refine((space) => space === "" || isSpace(space), "must be the name of a space"))
+  .describe("A key of a space always has its own.");
+
+/** A user wrote the file. So a browser only saves it, and runs nothing in it. */
+const DOWNLOAD = {
+  "content-disposition": "attachment",
+  "x-content-type-options": "nosniff",
+  "content-security-policy": "default-src 'none'; sandbox",
+  "cache-control": "private, no-store",
+} as const;
+
+function needed(files: FileApi | undefined): FileApi {
+  if (files === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server keeps no files.");
+  return files;
+}
+
+function checkUpload({ headers }: FastifyRequest): void {
+  if (Number(headers["content-length"]) > limits.FILE_BYTES_MAX) throw fileTooLarge();
+  if (headers["content-type"]?.startsWith("multipart/") === true || (headers["content-encoding"] ?? "identity") !== "identity")
+    throw new TriadError("TRIAD_UNSUPPORTED_MEDIA_TYPE", "Send the file's bytes as the body, such as with `curl --data-binary @FILE`.");
+}
+
+export function registerFileRoutes(server: FastifyInstance, files: FileApi | undefined, reads: ReadApi): void {
+  server.register(async (scope) => {
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser("*", (_request, _body, done) => done(null));
+    scope.withTypeProvider<ZodTypeProvider>().post("/v1/files", {
+      config: { right: "submit", inSpaces: true },
+      schema: {
+        tags,
+        operationId: "uploadFile",
+        summary: "Store a file for `files` of a task. The body is its bytes. It is removed after 24 hours if no task takes it.",
+        querystring: z.strictObject({ name: z.exactOptional(z.string().max(4_096)).describe("Such as `parcel.jpg`."), space: spaceQuery }),
+        response: {
+          201: jsonAnswer("It is stored. The same bytes always get the same id.", fileView),
+          ...errorAnswers(...ERRORS, "TRIAD_FILE_TOO_LARGE", "TRIAD_FILES_FULL", "TRIAD_UNSUPPORTED_MEDIA_TYPE", "TRIAD_UNKNOWN_OUTCOME"),
+        },
+      },
+      handler: async (request, reply) => {
+        checkUpload(request);
+        const { raw, query, caller } = request;
+        allowSlowBody(raw);
+        // After a refusal, the connection must stay open for the answer.
+        const bytes = raw.iterator({ destroyOnReturn: false });
+        return reply.code(201).send(await needed(files).add({ space: caller.space || (query.space ?? ""), name: query.name ?? "", bytes }));
+      },
+    });
+  });
+  server.withTypeProvider<ZodTypeProvider>().get("/v1/files/:id", {
+    config: { right: "read", inSpaces: true },
+    exposeHeadRoute: false,
+    schema: {
+      tags,
+      operationId: "getFile",
+      summary: "The bytes of a file, with its type in `Content-Type`.",
+      params: idParamsSchema,
+      response: { 200: textAnswer("The file.", "application/octet-stream"), ...errorAnswers(...ERRORS, "TRIAD_FILE_NOT_FOUND") },
+    },
+    handler: async ({ params: { id } }, reply) => {
+      const file = isFileId(id) ? (await reads.current()).file(id) : undefined;
+      if (file === undefined) throw new TriadError("TRIAD_FILE_NOT_FOUND");
+      const bytes = Readable.from(await needed(files).read(file), { objectMode: false });
+      return reply.headers({ ...DOWNLOAD, "content-type": file.type, "content-length": file.bytes }).send(bytes as never);
+    },
+  });
+}

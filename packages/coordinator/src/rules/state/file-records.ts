@@ -1,0 +1,30 @@
+/** Record types of files. From level 3 on. */
+
+export interface FileRecord {
+  /** Its name in the store. That is random, so removing it never meets a new upload of the same bytes. */
+  readonly object: string;
+  readonly type: string;
+  readonly bytes: number;
+  /** The conversations that have it. */
+  readonly uses: number;
+  /** The latest upload waits for a task until this time. Absent once a task has taken it. */
+  readonly until?: number;
+}
+
+/** An object that is being written. */
+export interface UploadRecord {
+  readonly by: string;
+  readonly until: number;
+}
+
+/** An object that the store must remove, or a file that a conversation has. */
+export interface FileMark {
+  readonly at: number;
+}
+
+/** The sum of a space's files. */
+export interface StoredRecord {
+  readonly storedBytes: number;
+}
+
+export type FileRecords = FileRecord | UploadRecord | FileMark | StoredRecord;

@@ -1,0 +1,173 @@
+/**
+ * Which files there are, and which conversations have them. A file goes with the last of these. Its object then becomes garbage, which a coordinator
+ * removes from the store (log/files/file-keeper.ts).
+ */
+import {
+  type AddFile,
+  type BeginUpload,
+  type CommandResult,
+  type DropObjects,
+  type FileView,
+  limits,
+  type OpenTask,
+  spaceOf,
+} from "@triad/protocol";
+import { type Application, ok, refused } from "./application.ts";
+import { withCallers } from "./callers.ts";
+import { listExpiry, unlistExpiry } from "./expiries.ts";
+import type { FileRecord, StoredRecord, UploadRecord } from "./file-records.ts";
+import { keys } from "./keys.ts";
+import type { TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+
+const MIB = 1024 * 1024;
+
+export const fileOf = (tx: StateReader, id: string): FileRecord | undefined => tx.get(keys.file(id)) as FileRecord | undefined;
+
+/** The file, if the task's conversation has it, or that of a caller. */
+export function fileFor(tx: StateReader, task: TaskRecord, id: string): FileRecord | undefined {
+  return withCallers(tx, task).some(({ conversation }) => tx.get(keys.heldFile(conversation, id)) !== undefined)
+    ? fileOf(tx, id)
+    : undefined;
+}
+
+export const storedBytesOf = (tx: StateReader, space: string): number =>
+  (tx.get(keys.stored(space)) as StoredRecord | undefined)?.storedBytes ?? 0;
+
+function count({ tx }: Application, space: string, bytes: number): void {
+  const storedBytes = storedBytesOf(tx, space) + bytes;
+  if (storedBytes === 0) tx.remove(keys.stored(space));
+  else tx.put(keys.stored(space), { storedBytes });
+}
+
+function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
+  const { fileMib } = tx.space(space)?.limits ?? {};
+  const bytesMax = fileMib === undefined ? limits.SPACE_FILE_BYTES_DEFAULT : fileMib * MIB;
+  if (space === "" || storedBytesOf(tx, space) + bytes <= bytesMax) return undefined;
+  return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, { bytesMax });
+}
+
+export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
+  if (app.tx.get(keys.upload(object)) !== undefined) return { outcome: "duplicate" };
+  const full = quotaRefusal(app.tx, space, 1);
+  if (full !== undefined) return full;
+  // The writer gives up after half of this time.
+  const until = app.at + 2 * limits.UPLOAD_MS;
+  app.tx.put(keys.upload(object), { by, until });
+  listExpiry(app, "upload", object, until);
+  return ok;
+}
+
+/** Returns whether the object was being written. */
+function endUpload(app: Application, object: string): boolean {
+  const upload = app.tx.get(keys.upload(object)) as UploadRecord | undefined;
+  if (upload === undefined) return false;
+  app.tx.remove(keys.upload(object));
+  unlistExpiry(app, "upload", object, upload.until);
+  return true;
+}
+
+export function expireUpload(app: Application, object: string): void {
+  if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
+}
+
+export function addFile(app: Application, { object, file, made }: AddFile): CommandResult {
+  const { tx } = app;
+  const known = fileOf(tx, file.id);
+  if (tx.get(keys.upload(object)) === undefined)
+    return known === undefined ? refused("TRIAD_FILE_UNAVAILABLE", "the upload took too long") : { outcome: "duplicate" };
+  const maker = made === undefined ? undefined : tx.task(made.task);
+  const refusal =
+    (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
+    (made && makerRefusal(tx, maker, file, made.attach));
+  if (refusal !== undefined) return refusal;
+  if (known === undefined) {
+    endUpload(app, object);
+    count(app, spaceOf(file.id), file.bytes);
+  } else expireUpload(app, object);
+  const record = known ?? { object, type: file.type, bytes: file.bytes, uses: 0 };
+  const until = app.at + limits.UNUSED_FILE_MS;
+  unlistExpiry(app, "file", file.id, record.until);
+  listExpiry(app, "file", file.id, until);
+  tx.put(keys.file(file.id), { ...record, until });
+  // A called agent makes its files for its callers too.
+  for (const task of maker === undefined ? [] : withCallers(tx, maker)) {
+    holdFiles(app, task.conversation, [file]);
+    if (made?.attach === true && task.phase !== "ended") app.putTask({ ...task, outputFiles: [...othersOf(task, file), file] });
+  }
+  return ok;
+}
+
+/** A file replaces an earlier one with its name. So a step that is replayed adds no second one. */
+const othersOf = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
+  outputFiles.filter(({ name }) => name !== file.name);
+
+function makerRefusal(tx: StateReader, task: TaskRecord | undefined, file: FileView, attach: boolean): CommandResult | undefined {
+  if (task === undefined || task.phase === "ended") return refused("TRIAD_CANCELLED", "the task has ended");
+  if (!attach || withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)) return undefined;
+  return refused("TRIAD_STEP_INVALID", `an answer may have ${limits.FILES_MAX} files; store further ones with \`attach: false\``);
+}
+
+export function dropObjects(app: Application, { objects, abandoned }: DropObjects): CommandResult {
+  for (const object of objects) {
+    if (abandoned) expireUpload(app, object);
+    else app.tx.remove(keys.garbage(object));
+  }
+  return ok;
+}
+
+/** Returns why a request can't have its files. A file of another space does not exist for it. */
+export function filesRefusal(tx: StateReader, { task, files = [] }: Pick<OpenTask, "task" | "files">): CommandResult | undefined {
+  const missing = files.find(({ id }) => spaceOf(id) !== spaceOf(task) || fileOf(tx, id) === undefined);
+  return missing && refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, { file: missing.id });
+}
+
+/** Gives a request's files to its conversation. Returns them as a field for its input or its event. */
+export function takeFiles(app: Application, { conversation, files = [] }: OpenTask): { readonly files?: readonly FileView[] } {
+  const found = files.flatMap(({ id, name }) => {
+    const file = fileOf(app.tx, id);
+    return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
+  });
+  holdFiles(app, conversation, found);
+  return found.length === 0 ? {} : { files: found };
+}
+
+function holdFiles(app: Application, conversation: string, files: readonly FileView[]): void {
+  const { tx } = app;
+  for (const { id } of files) {
+    const { until, ...file } = fileOf(tx, id) as FileRecord;
+    const isNew = tx.get(keys.heldFile(conversation, id)) === undefined;
+    unlistExpiry(app, "file", id, until);
+    if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at });
+    tx.put(keys.file(id), { ...file, uses: file.uses + Number(isNew) });
+  }
+}
+
+/** The conversation is removed. */
+export function releaseFiles(app: Application, conversation: string): void {
+  const prefix = keys.heldFiles(conversation);
+  for (const key of app.tx.list(prefix).keys()) {
+    app.tx.remove(key);
+    const id = key.slice(prefix.length);
+    const file = fileOf(app.tx, id);
+    if (file !== undefined) keepIfUsed(app, id, { ...file, uses: file.uses - 1 });
+  }
+}
+
+/** No task has taken the latest upload of the file. */
+export function expireFile(app: Application, id: string): void {
+  const file = fileOf(app.tx, id);
+  if (file === undefined) return;
+  const { until: _, ...rest } = file;
+  keepIfUsed(app, id, rest);
+}
+
+function keepIfUsed(app: Application, id: string, file: FileRecord): void {
+  if (file.uses > 0 || file.until !== undefined) {
+    app.tx.put(keys.file(id), file);
+    return;
+  }
+  app.tx.remove(keys.file(id));
+  app.tx.put(keys.garbage(file.object), { at: app.at });
+  count(app, spaceOf(id), -file.bytes);
+}

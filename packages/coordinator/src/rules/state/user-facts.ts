@@ -1,0 +1,110 @@
+/**
+ * How a task reads and sets the facts of its user.
+ *
+ * - U1: They never enter a conversation, which other people may share.
+ * - U2: All starts of a step see them as they were at its first start, whatever other conversations set meanwhile. The task keeps a copy when they have changed.
+ * - U3: An undo gives them their earlier values back, like the facts of a conversation.
+ */
+import { type FactsDelta, limits, type TaskError } from "@triad/protocol";
+import type { Application } from "./application.ts";
+import { withCallers } from "./callers.ts";
+import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
+import { keys } from "./keys.ts";
+import type { ConversationRecord, TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+import { changeUserFacts, type FactChanges, fitsUser, personOfTask, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
+import type { KnownRecord, UserFact } from "./user-records.ts";
+
+function note({ tx }: Application, task: TaskRecord, record: KnownRecord, version: number = task.known?.version ?? 0): TaskRecord {
+  const count = (task.known?.count ?? 0) + 1;
+  tx.put(keys.known(task.id, count), record);
+  return { ...task, known: { count, version } };
+}
+
+/** Newest first. */
+function* notesOf(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRecord> {
+  for (let k = known?.count ?? 0; k > 0; k--) yield tx.get(keys.known(id, k)) as KnownRecord;
+}
+
+export function removeNotes({ tx }: Application, { id, known }: TaskRecord): void {
+  for (let k = known?.count ?? 0; k > 0; k--) tx.remove(keys.known(id, k));
+}
+
+/** U2, before the first start of the task's open step. */
+export function pinUserFacts(app: Application, task: TaskRecord): TaskRecord {
+  if (task.user === undefined || task.undoing !== undefined || task.step?.members.every(({ start }) => start === 0) !== true) return task;
+  const person = personOfTask(app.tx, task);
+  const { facts = {}, version = 0 } = (person === undefined ? undefined : userOf(app.tx, person)) ?? {};
+  if (version === (task.known?.version ?? 0)) return task;
+  const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
+  return note(app, task, { step: task.step.n, seen }, version);
+}
+
+/** What a step sees. Undefined if the task has no user, or the team has no memory. */
+export function userFactsAt(tx: StateReader, task: TaskRecord, step: number): FactsDelta | undefined {
+  for (const record of notesOf(tx, task)) if ("seen" in record && record.step <= step) return record.seen;
+  return personOfTask(tx, task) === undefined ? undefined : {};
+}
+
+export const USER_MISSING: TaskError = {
+  code: "TRIAD_USER_MISSING",
+  message: 'a fact whose name begins with "user:" belongs to a user, and the task has no `user`',
+};
+
+/** The names among these that belong to a user. */
+export function userNamesIn(tx: StateReader, delta: FactsDelta): readonly string[] {
+  const names = Object.keys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
+  return names.length === 0 || tx.team()?.userRetentionMs === undefined ? [] : names;
+}
+
+export type FactsSet =
+  | { readonly task: TaskRecord; readonly conversation: ConversationRecord; readonly facts: FactsDelta }
+  | { readonly error: TaskError };
+
+/** Sets the facts of a request or a step, each where it belongs (U1). Returns those of the conversation. After an error, nothing is set. */
+export function setFacts(
+  app: Application,
+  task: TaskRecord,
+  before: ConversationRecord,
+  delta: FactsDelta,
+  origin: FactProvenance,
+): FactsSet {
+  const { tx } = app;
+  const names = userNamesIn(tx, delta);
+  if (names.length === 0) {
+    const conversation = mergeFacts(app, before, delta, origin);
+    return conversation === undefined ? { error: FACTS_TOO_LARGE } : { task, conversation, facts: delta };
+  }
+  const person = personOfTask(tx, task);
+  if (person === undefined) return { error: USER_MISSING };
+  const from = { at: app.at, by: origin.agent, task: task.id, conversation: withCallers(tx, task).at(-1)?.conversation ?? "" };
+  const changes: FactChanges = names.map((name) => [name, delta[name] == null ? null : { value: delta[name], ...from }]);
+  if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
+  // The conversation may have such a name from a time without memory. Removing the fact removes that one too.
+  const isOwn = (name: string): boolean =>
+    !names.includes(name) || (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
+  const facts = Object.fromEntries(Object.entries(delta).filter(([name]) => isOwn(name)));
+  const conversation = mergeFacts(app, before, facts, origin);
+  if (conversation === undefined) return { error: FACTS_TOO_LARGE };
+  const earlier = userOf(tx, person)?.facts ?? {};
+  changeUserFacts(app, person, changes);
+  return { task: note(app, task, { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null]) }), conversation, facts };
+}
+
+/** U3. A fact that another task has set since stays as it is. @param isUndone whether the step's change of this name is taken back */
+export function undoUserFacts(app: Application, task: TaskRecord, isUndone: (step: number, name: string) => boolean): void {
+  const person = personOfTask(app.tx, task);
+  if (person === undefined) return;
+  const now = userOf(app.tx, person)?.facts ?? {};
+  const earlier = new Map<string, UserFact | null>();
+  const lasting = new Set<string>();
+  for (const record of notesOf(app.tx, task)) {
+    for (const [name, fact] of "before" in record ? record.before : []) {
+      if (!isUndone(record.step, name) || (now[name]?.task ?? task.id) !== task.id) lasting.add(name);
+      if (!lasting.has(name)) earlier.set(name, fact);
+    }
+  }
+  if (earlier.size === 0) return;
+  const changes = [...earlier];
+  changeUserFacts(app, person, fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]));
+}

@@ -1,0 +1,171 @@
+/**
+ * What a team with `memory` keeps of each user: facts, and messages with their answers. Both outlive tasks and conversations. Each has a trace under the
+ * conversation that it came from, so that removing the conversation on request removes it too.
+ */
+import { type CommandResult, type Exchange, type ForgetUser, limits, type SetUserFacts, spaceOf, utf8Length } from "@triad/protocol";
+import { type Application, ok, refused } from "./application.ts";
+import { listExpiry, unlistExpiry } from "./expiries.ts";
+import { factBytes } from "./facts.ts";
+import { keys } from "./keys.ts";
+import type { TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+import type { TraceRecord, UserFact, UserRecord } from "./user-records.ts";
+
+export const USER_FACTS_TOO_LARGE: { readonly code: "TRIAD_FACTS_TOO_LARGE"; readonly message: string } = {
+  code: "TRIAD_FACTS_TOO_LARGE",
+  message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes`,
+};
+
+const NOBODY: UserRecord = { facts: {}, version: 0, first: 1, next: 1, exchangeBytes: 0, lastAt: 0, keepMs: 0 };
+
+/** A person is a name within a space. This is both as a part of a key. The name comes first, so that all spaces with it can be listed. */
+export const personOf = (space: string, user: string): string => `${encodeURIComponent(user.toWellFormed())} ${space}`;
+
+/** Undefined if the task has no user, or the team has no memory. */
+export function personOfTask(tx: StateReader, { id, user }: TaskRecord): string | undefined {
+  return user === undefined || tx.team()?.userRetentionMs === undefined ? undefined : personOf(spaceOf(id), user);
+}
+
+export const userOf = (tx: StateReader, person: string): UserRecord | undefined => tx.get(keys.user(person)) as UserRecord | undefined;
+const exchangeOf = (tx: StateReader, person: string, n: number): Exchange | undefined =>
+  tx.get(keys.exchange(person, n)) as Exchange | undefined;
+const bytesOf = ({ input, output }: Exchange): number => utf8Length(input) + utf8Length(output);
+
+/** Those below the number `before`, newest first. */
+export function* exchangesOf(tx: StateReader, person: string, before: number): Generator<Exchange> {
+  const { first, next } = userOf(tx, person) ?? NOBODY;
+  for (let n = Math.min(before, next) - 1; n >= first; n--) {
+    const exchange = exchangeOf(tx, person, n);
+    if (exchange !== undefined) yield exchange;
+  }
+}
+
+function putTrace({ tx }: Application, conversation: string, person: string, item: TraceRecord["item"], isThere: boolean): void {
+  if (conversation === "") return;
+  const key = keys.trace(conversation, `${person} ${encodeURIComponent(item)}`);
+  if (isThere) tx.put(key, { person, item });
+  else tx.remove(key);
+}
+
+/** Returns the user's record after a task or a person has added something. */
+function touched({ tx, at }: Application, person: string): UserRecord {
+  const before = userOf(tx, person) ?? NOBODY;
+  return { ...before, lastAt: at, keepMs: tx.team()?.userRetentionMs ?? before.keepMs };
+}
+
+/** Stores the record without the exchanges that are too old or too many, or removes it if nothing is left. */
+function putUser(app: Application, person: string, given: UserRecord): void {
+  let { dueAt, ...user } = given;
+  let oldest: Exchange | undefined;
+  for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
+    oldest = exchangeOf(app.tx, person, user.first);
+    const isOver = user.next - user.first > limits.EXCHANGES_MAX || user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
+    if (oldest !== undefined && !isOver && oldest.at + user.keepMs > app.at) break;
+    user = withoutExchange(app, person, user, user.first);
+    oldest = undefined;
+  }
+  unlistExpiry(app, "user", person, dueAt);
+  if (oldest === undefined && Object.keys(user.facts).length === 0) {
+    app.tx.remove(keys.user(person));
+    return;
+  }
+  dueAt = (oldest?.at ?? user.lastAt) + user.keepMs;
+  listExpiry(app, "user", person, dueAt);
+  app.tx.put(keys.user(person), { ...user, dueAt });
+}
+
+function withoutExchange(app: Application, person: string, user: UserRecord, n: number): UserRecord {
+  const exchange = exchangeOf(app.tx, person, n);
+  if (exchange === undefined) return user;
+  app.tx.remove(keys.exchange(person, n));
+  putTrace(app, exchange.conversation, person, n, false);
+  return { ...user, exchangeBytes: user.exchangeBytes - bytesOf(exchange) };
+}
+
+export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
+
+function withFacts(app: Application, person: string, user: UserRecord, changes: FactChanges): UserRecord {
+  const facts = new Map(Object.entries(user.facts));
+  for (const [name, fact] of changes) {
+    putTrace(app, facts.get(name)?.conversation ?? "", person, name, false);
+    putTrace(app, fact?.conversation ?? "", person, name, true);
+    if (fact === null) facts.delete(name);
+    else facts.set(name, fact);
+  }
+  return { ...user, facts: Object.fromEntries(facts), version: app.seq };
+}
+
+export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
+  const after = new Map([...Object.entries(userOf(tx, person)?.facts ?? {}), ...changes]);
+  return (
+    [...after].reduce((sum, [name, fact]) => sum + (fact === null ? 0 : factBytes(name, fact.value)), 0) <= limits.USER_FACTS_BYTES_MAX
+  );
+}
+
+/** The last change of a name wins. Call `fitsUser` first. */
+export function changeUserFacts(app: Application, person: string, changes: FactChanges): void {
+  putUser(app, person, withFacts(app, person, touched(app, person), changes));
+}
+
+/** Remembers a completed task. What agents say to each other and what a guardrail has refused is left out. */
+export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
+  const person = personOfTask(app.tx, task);
+  if (person === undefined || app.rehearsal || task.status !== "completed" || task.parent !== undefined || task.refusal === "input") return;
+  const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
+  const user = touched(app, person);
+  const { id, conversation, output } = task;
+  const texts = { input: cut(app.tx.input(id)?.input ?? ""), output: cut(typeof output === "string" ? output : (output?.head ?? "")) };
+  const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
+  app.tx.put(keys.exchange(person, exchange.n), exchange);
+  putTrace(app, conversation, person, exchange.n, true);
+  putUser(app, person, { ...user, next: user.next + 1, exchangeBytes: user.exchangeBytes + bytesOf(exchange) });
+}
+
+function forgetItems(app: Application, person: string, items: readonly TraceRecord["item"][]): void {
+  let user = userOf(app.tx, person);
+  if (user === undefined) return;
+  for (const item of items) if (typeof item === "number") user = withoutExchange(app, person, user, item);
+  const names = items.flatMap((item) => (typeof item === "string" ? [[item, null] as const] : []));
+  putUser(app, person, names.length === 0 ? user : withFacts(app, person, user, names));
+}
+
+export const hasTraces = (tx: StateReader, conversation: string): boolean => tx.first(keys.traces(conversation), 1).size > 0;
+
+/** Forgets the conversation's exchanges, and the facts that it has set last. */
+export function forgetTraces(app: Application, conversation: string): void {
+  const items = new Map<string, TraceRecord["item"][]>();
+  for (const record of app.tx.list(keys.traces(conversation)).values()) {
+    const { person, item } = record as TraceRecord;
+    if (!items.has(person)) items.set(person, []);
+    items.get(person)?.push(item);
+  }
+  for (const [person, own] of items) forgetItems(app, person, own);
+}
+
+export function forgetUser(app: Application, { space, user: name }: ForgetUser): CommandResult {
+  const person = personOf(space, name);
+  const user = userOf(app.tx, person);
+  if (user === undefined) return { outcome: "duplicate" };
+  const numbers = Array.from({ length: user.next - user.first }, (_, i) => user.first + i);
+  if (!app.rehearsal) forgetItems(app, person, [...numbers, ...Object.keys(user.facts)]);
+  return ok;
+}
+
+/** An exchange goes when it is old enough. The facts go when the user has been away for that long. */
+export function expireUser(app: Application, person: string): void {
+  const user = userOf(app.tx, person);
+  if (user !== undefined) forgetItems(app, person, user.lastAt + user.keepMs > app.at ? [] : Object.keys(user.facts));
+}
+
+export function setUserFacts(app: Application, { space, user, facts, who = "" }: SetUserFacts): CommandResult {
+  const person = personOf(space, user);
+  if (app.tx.team()?.userRetentionMs === undefined && userOf(app.tx, person) === undefined)
+    return refused("TRIAD_BAD_REQUEST", "the team remembers nothing about users; give it `memory: true`");
+  const other = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
+  if (other !== undefined) return refused("TRIAD_BAD_REQUEST", `the name of a user's fact begins with "user:", and "${other}" does not`);
+  const origin = { at: app.at, by: who, task: "", conversation: "" };
+  const changes = Object.entries(facts).map(([name, value]) => [name, value === null ? null : { value, ...origin }] as const);
+  if (!fitsUser(app.tx, person, changes)) return refused("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
+  changeUserFacts(app, person, changes);
+  return ok;
+}

@@ -1,0 +1,40 @@
+/** Record types of what a team remembers about its users. From level 3 on. */
+import type { Exchange, FactsDelta, Json } from "@triad/protocol";
+
+export interface UserFact {
+  readonly value: Json;
+  readonly at: number;
+  /** The agent that set it, or the key or person that corrected it. Empty if it came with a request. */
+  readonly by: string;
+  /** Both are empty after a correction. */
+  readonly task: string;
+  readonly conversation: string;
+}
+
+export interface UserRecord {
+  readonly facts: Readonly<Record<string, UserFact>>;
+  /** The number of the command that changed the facts last. */
+  readonly version: number;
+  /** The exchanges have the numbers from `first` to below `next`. Those of removed conversations are missing. */
+  readonly first: number;
+  readonly next: number;
+  readonly exchangeBytes: number;
+  /** When something was added last, and how long things are kept. */
+  readonly lastAt: number;
+  readonly keepMs: number;
+  /** When the oldest thing must go. */
+  readonly dueAt?: number;
+}
+
+/** What a conversation has put into a user's memory: an exchange by its number, or a fact by its name. */
+export interface TraceRecord {
+  readonly person: string;
+  readonly item: number | string;
+}
+
+/** A task's notes about its user's facts. `seen`: as its steps see them from this one on. `before`: what this step has replaced. */
+export type KnownRecord =
+  | { readonly step: number; readonly seen: FactsDelta }
+  | { readonly step: number; readonly before: readonly (readonly [name: string, fact: UserFact | null])[] };
+
+export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord;
