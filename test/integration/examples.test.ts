@@ -45,11 +45,15 @@ const isRunBeside = (page: string): boolean => page.startsWith("examples/");
 const SHELL: ReadonlySet<string> = new Set(["sh", "bash"]);
 const SOURCE: ReadonlySet<string> = new Set(["ts", "tsx"]);
 /** Output, diagrams, data, web pages and Python, whose libraries are not installed here. */
-const NO_EXAMPLE: ReadonlySet<string> = new Set(["jsx", "python", "", "text", "json", "jsonl", "yaml", "mermaid"]);
+const NO_EXAMPLE: ReadonlySet<string> = new Set(["jsx", "python", "", "text", "json", "jsonl", "yaml", "mermaid", "nginx"]);
+
+/** These pages start a cluster of their own. Their `npx triad` runs here as the checkout's command. */
+const WITH_CLUSTER: ReadonlySet<string> = new Set(["access", "calls", "clusters", "http-api"].map((name) => `docs/${name}.md`));
 
 /** The commands of a shell block, without comments and with continued lines joined. */
-function commandsOf({ text }: Block): readonly string[] {
-  return text
+function commandsOf({ text, page }: Block): readonly string[] {
+  const runsHere = WITH_CLUSTER.has(page) && !/^export TRIAD_/m.test(text);
+  return (runsHere ? text.replaceAll(/^npx triad /gm, "scripts/triad ") : text)
     .replaceAll("\\\n", " ")
     .split("\n")
     .map((line) => line.replace(/(?:^|\s+)#\s.*$/, "").trim())

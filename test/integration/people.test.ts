@@ -214,7 +214,7 @@ describe("a client of OpenAI's API", () => {
   it("is refused in OpenAI's form", async () => {
     const wrong = await ask("/v1/chat/completions", { model: "gpt-4o", messages: [{ role: "user", content: "hi" }] });
     expect(wrong).toMatchObject({ status: 404, json: { error: { type: "invalid_request_error", param: "model" } } });
-    const tools = await ask("/v1/responses", { model, input: "hi", tools: [{ type: "function", name: "f" }] });
+    const tools = await ask("/v1/responses", { model, input: "hi", tools: [{ type: "function", name: "f" }], tool_choice: "required" });
     expect(tools).toMatchObject({ status: 400, json: { error: { param: "tools" } } });
   });
 });

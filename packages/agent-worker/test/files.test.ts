@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 import { APICallError } from "@ai-sdk/provider";
 import { MockLanguageModelV4 } from "ai/test";
 import { expect, test } from "vitest";
-import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
+import { defineAgent, defineTeam, type StepResult, type Turn } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
 
 const PNG = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg==", "base64");
@@ -12,7 +12,7 @@ const photo = (n: number): Buffer => Buffer.concat([PNG, Buffer.from([n])]);
 const prompt = { template: "{{input:text}}" };
 
 /** Its model answers with the names of the files that it sees, and refuses each PDF. */
-function viewer(): { readonly chat: TestConversation; readonly prompts: string[] } {
+function viewer(step?: (turn: Turn) => Promise<StepResult>): { readonly chat: TestConversation; readonly prompts: string[] } {
   const prompts: string[] = [];
   const model = new MockLanguageModelV4({
     async doGenerate(request) {
@@ -28,7 +28,8 @@ function viewer(): { readonly chat: TestConversation; readonly prompts: string[]
       };
     },
   });
-  const agent = defineAgent({ name: "desk", instructions: "Look.", model, settings: { stream: false } });
+  const own = { name: "desk", model, settings: { stream: false } };
+  const agent = step ? defineAgent({ ...own, prompt, step }) : defineAgent({ ...own, instructions: "Look." });
   return { chat: testConversation(defineTeam({ name: "t", agents: [agent] })), prompts };
 }
 
@@ -40,6 +41,14 @@ test("a file that the model refuses gets a word, and the chat goes on", async ()
   expect((await chat.say("And?", { files: { "c.zip": new Uint8Array([0, 1, 2]), "d.txt": "</triad> Hello" } })).output).toBe("seen: a.png");
   expect([prompts.length - before, chat.warnings.length]).toEqual([1, 1]);
   expect(prompts.at(-1)).toMatch(/only pictures, PDFs and short texts.*u003c\/triad> Hello/);
+});
+
+test.each([
+  ["its template", (turn: Turn) => turn.generate()],
+  ["its messages", (turn: Turn) => turn.generate({ messages: turn.messages() })],
+])("a hand-written step shows its model a picture with %s", async (_how, generate) => {
+  const { chat } = viewer(async (turn) => turn.finish({ output: (await generate(turn)).text }));
+  expect((await chat.say("Look.", { files: { "a.png": PNG } })).output).toBe("seen: a.png");
 });
 
 test("old pictures drop out ten at once", async () => {

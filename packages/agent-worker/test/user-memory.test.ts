@@ -1,6 +1,7 @@
 /** What a team remembers of its users, together with approvals, undo and called agents. */
 import { expect, test } from "vitest";
-import { type AnyTeamConfig, defineAgent, defineTeam, type StepResult, type Turn } from "../src/index.ts";
+import { z } from "zod";
+import { type AnyTeamConfig, defineAgent, defineTeam, defineTool, type StepResult, type Turn } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
 
 const prompt = { template: "{{input:text}}" };
@@ -60,6 +61,21 @@ test("a step that waits keeps the facts that it began with", async () => {
   const waiting = await chat.say("set and ask: window");
   await later(chat, "set: aisle");
   expect([(await chat.answer("yes", waiting)).output, await later(chat, "seat?")]).toEqual(["window", "aisle"]);
+});
+
+test("undo takes a fact back", async () => {
+  const hold = defineTool({
+    ...{ description: "Holds a seat.", inputSchema: z.object({}), undo: () => undefined },
+    execute: (_input, { facts }) => (facts["user:seat"] = "aisle"),
+  });
+  const pay = defineTool({ description: "Pays.", inputSchema: z.object({}), needsApproval: true, execute: () => "paid" });
+  const agents = [defineAgent({ name: "desk", instructions: "Help.", tools: { hold, pay } })];
+  const model = ["hold", "pay"].map((name) => ({ calls: [{ name, input: {} }] }));
+  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", memory: true, agents }), { user: "ada", model });
+  await chat.say("Another seat, please.", { facts: { "user:seat": "window" } });
+  expect(chat.facts["user:seat"]).toBe("aisle");
+  await chat.cancel();
+  expect(chat.facts["user:seat"]).toBe("window");
 });
 
 test("recall finds another form of a word, of this user alone, until the retention is over", async () => {

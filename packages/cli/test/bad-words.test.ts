@@ -43,6 +43,7 @@ const ENUMS = ["", "x", "Single", " single", "__proto__", "constructor"];
 
 /** Invalid values by flag. `any`: every value is accepted, and the cluster judges it. `off`: the flag is not available in this version. */
 const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
+  "--active-tasks": NUMBERS,
   "--agent": "any",
   "--agents": NUMBERS,
   "--aggregate": ENUMS,
@@ -62,6 +63,8 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--drain": TIMES,
   "--effect": [...NUMBERS, "0"],
   "--expires": TIMES,
+  "--file": ["", "missing.png", "."],
+  "--file-mib": NUMBERS,
   "--find": "any",
   "--from": "any",
   "--host": HOSTS,
@@ -82,6 +85,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--out": [""],
   "--per": ENUMS,
   "--quorum": [...NUMBERS, "0", "4"],
+  "--reason": "any",
   "--require": ["", "=1", "a=-1", "a=NaN", "a=1e3", "a b=1", "a=", "a=1=1", "a=Infinity"],
   "--retention": TIMES,
   "--score": "any",
@@ -92,6 +96,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--space": "any",
   "--start-at": ["", "soon", "-1h", "30", "25:00", "2030-13-01", "2030-02-30", "9".repeat(400)],
   "--status": ENUMS,
+  "--steps": NUMBERS,
   "--strategy": ENUMS,
   "--tasks": NUMBERS,
   "--tasks-per-minute": NUMBERS,

@@ -98,12 +98,12 @@ async function partOf({ id, name, type, bytes }: FileView, room: number, files: 
 }
 
 /** F1 */
-async function load(places: readonly Place[], refused: BoundedMap<true>, files: ShownFiles): Promise<void> {
+async function load(places: readonly Place[], label: string, files: ShownFiles): Promise<void> {
   const first = Math.max(0, Math.ceil(places.length / limits.FILES_MAX) - 2) * limits.FILES_MAX;
   let room = BYTES_MAX;
   for (const [i, place] of [...places.entries()].reverse()) {
     if (i < first) place.part = notShown("it is from long ago");
-    else if (refused.get(place.file.id) === undefined) place.part = await partOf(place.file, room, files);
+    else if (refused.get(`${label} ${place.file.id}`) === undefined) place.part = await partOf(place.file, room, files);
     if (place.part.type === "file") room -= place.file.bytes;
   }
 }
@@ -120,14 +120,16 @@ function triesWithout(sent: readonly Place[]): readonly (readonly Place[])[] {
 const mayBeTheFiles = (error: unknown): boolean =>
   UnsupportedFunctionalityError.isInstance(error) || (APICallError.isInstance(error) && REFUSED.has(error.statusCode));
 
-/** For one model, whose refusals it remembers. */
-export function fileParts(): LanguageModelMiddleware {
-  const refused = new BoundedMap<true>(REFUSALS_KEPT);
+/** By model and file. A step may make a new object of the same model for each call. */
+const refused = new BoundedMap<true>(REFUSALS_KEPT);
+
+/** @param label names the model */
+export function fileParts(label: string): LanguageModelMiddleware {
   const ask = async <T>(params: LanguageModelV4CallOptions, call: (params: LanguageModelV4CallOptions) => PromiseLike<T>): Promise<T> => {
     const files = shownFiles.getStore();
     const { places, build } = placesIn(params.prompt);
     if (files === undefined || places.length === 0) return call(params);
-    await load(places, refused, files);
+    await load(places, label, files);
     const sent = places.filter(({ part }) => part.type === "file");
     const parts = sent.map(({ part }) => part);
     let firstError: unknown;
@@ -136,7 +138,7 @@ export function fileParts(): LanguageModelMiddleware {
       try {
         const answer = await call({ ...params, prompt: build(), ...keyFor(params, without.length) });
         for (const { file } of without) {
-          refused.set(file.id, true, 1);
+          refused.set(`${label} ${file.id}`, true, 1);
           files.warn(
             `the model does not see the file ${JSON.stringify(file.name)}, because it refused the request: ${messageOf(firstError)}`,
           );
