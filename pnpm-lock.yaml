@@ -339,9 +339,6 @@ importers:
       '@types/json-schema':
         specifier: 'catalog:'
         version: 7.0.15
-      '@types/stopword':
-        specifier: 'catalog:'
-        version: 2.0.3
       ai:
         specifier: 'catalog:'
         version: 7.0.173(zod@4.6.7)
@@ -375,6 +372,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@types/stopword':
+        specifier: 'catalog:'
+        version: 2.0.3
 
   packages/cli:
     dependencies:

@@ -82,10 +82,12 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^(?:scripts\/)?triad (?:backup|restore)\b/, "names folders of an operator's machines; test/integration/large/backup.ts"],
   [/^(?:scripts\/)?triad deploy\b/, "needs a cluster and another version of its team; test/cluster/deploy.ts"],
   [
-    /^triad worker\b|\b10\.0\.0\.\d\b|^export TRIAD_API_TOKEN_FILE=/,
+    /^(?:scripts\/)?triad worker\b|\b10\.0\.0\.\d\b|^export TRIAD_API_TOKEN_FILE=/,
     "names another machine; test/integration/versions.test.ts, members.test.ts",
   ],
   [/^export TRIAD_|^triad up\b/, "starts a cluster that needs other servers; test/integration/webhooks.test.ts, access.test.ts"],
+  [/^export AWS_/, "needs a bucket; scripts/test bucket"],
+  [/^OPENAI_API_(?:BASE_URL|CONFIGS)=|^RAG_SYSTEM_CONTEXT=/, "settings of Open WebUI; scripts/test open-webui reads them"],
   [/^(?:scripts\/)?triad restart\b/, "takes a while; test/integration/upgrade.test.ts"],
   [/^(?:scripts\/)?triad coordinators?\b/, "changes the cluster's members; test/integration/members.test.ts"],
   [/^(?:scripts\/)?triad experiment\b/, "runs for minutes; research/experiments/test"],

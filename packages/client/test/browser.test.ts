@@ -34,6 +34,7 @@ function browserGlobals(): object {
   return {
     ...web,
     location: { origin: "https://shop.example" },
+    Blob,
     crypto: globalThis.crypto,
     performance: globalThis.performance,
     setTimeout,

@@ -4,7 +4,9 @@
  */
 
 /** Objects with arbitrary names. */
-const TABLES = new Set(["requires", "facts", "capabilities", "prototypes"]);
+const TABLES = new Set(["requires", "facts", "userFacts", "capabilities", "prototypes"]);
+/** Their field `type` is no discriminant. */
+const WITH_OWN_TYPE = /\.(?:events\.\[\]|files\.\[\]|file)$/;
 /** Fields that hold any JSON. */
 const JSON_FIELDS = new Set(["details", "value"]);
 
@@ -21,7 +23,7 @@ export function shapeOf(value: unknown, path: string, into: Set<string>): void {
   if (type === "list") for (const item of value as unknown[]) shapeOf(item, `${path}.[]`, into);
   if (type !== "object") return;
   const discriminant = (value as { kind?: unknown; type?: unknown }).kind ?? (value as { type?: unknown }).type;
-  const here = typeof discriminant === "string" && !/\.events\.\[\]$/.test(path) ? `${path}:${discriminant}` : path;
+  const here = typeof discriminant === "string" && !WITH_OWN_TYPE.test(path) ? `${path}:${discriminant}` : path;
   for (const [name, field] of Object.entries(value as object)) fieldShape(name, field, here, into);
 }
 

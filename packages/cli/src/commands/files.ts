@@ -9,6 +9,7 @@ import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
 import { json, note } from "../output.ts";
+import { parsePath } from "../values.ts";
 
 /** Checks all paths before the first upload. */
 export function checkFiles(paths: readonly string[]): void {
@@ -37,6 +38,8 @@ export function fileWords({ id, name, type, bytes }: FileView): string {
 }
 
 export async function runFilesGet(id: string, flags: ClusterFlags & { readonly out: string; readonly json?: boolean }): Promise<number> {
+  const out = parsePath(flags.out);
+  if (!out.ok) throw new TriadError("TRIAD_USAGE", `--out ${out.problem}`);
   const { body, headers } = await (await connectCluster(flags)).files.download(id);
   // An interrupted download must not look like the file.
   const partial = `${flags.out}.part`;

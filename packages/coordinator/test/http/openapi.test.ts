@@ -99,6 +99,7 @@ test("/openapi.json lists every field of a submitted task, and allows no others"
     "startAt",
     "whenBusy",
     "user",
+    "files",
   ];
   expect(Object.keys(schema.properties as object).sort()).toEqual(fields.sort());
 });

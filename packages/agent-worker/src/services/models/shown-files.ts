@@ -1,6 +1,11 @@
 /** Lets the adapter of a model read the files of the step that calls it. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { WholeFile } from "../steps/step-files.ts";
+
+export interface WholeFile {
+  /** As the cluster knows it. */
+  readonly type: string;
+  readonly base64: string;
+}
 
 export interface ShownFiles {
   /** Undefined if the file is larger. @throws TriadError */

@@ -2,17 +2,12 @@
 import { randomUUID } from "node:crypto";
 import { BoundedMap, type Dispatch, type FileView, fileNameOf, idIn, isFileId, limits, nameIn, spaceOf, TriadError } from "@triad/protocol";
 import type { FileContent } from "../../file-types.ts";
+import type { WholeFile } from "../models/shown-files.ts";
 import type { TranscriptReader } from "../ports.ts";
 
 const TRIES = 3;
 /** Each round of a model sends the same pictures again. */
 const CACHE_BYTES_MAX = 48 * 1024 * 1024;
-
-export interface WholeFile {
-  /** As the cluster knows it. */
-  readonly type: string;
-  readonly base64: string;
-}
 
 type Asker = Pick<Dispatch, "task" | "conversation">;
 
