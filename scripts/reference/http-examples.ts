@@ -13,6 +13,7 @@ export const HTTP_EXAMPLES: Readonly<Record<string, string>> = {
   "POST /v1/tasks/{id}/retry": json("/v1/tasks/ID/retry", { idempotencyKey: "again 1" }),
   "GET /v1/tasks/{id}/events": `-N ${AT}/v1/tasks/ID/events`,
   "GET /v1/tasks/{id}/steps/{n}": `${AT}/v1/tasks/ID/steps/1`,
+  "GET /v1/tasks/{id}/recording": `${AT}/v1/tasks/ID/recording`,
   "GET /v1/conversations/{id}/timeline": `${AT}/v1/conversations/ID/timeline`,
   "GET /v1/conversations/{id}": `'${AT}/v1/conversations/ID?verify=true'`,
   "GET /v1/agents": `${AT}/v1/agents`,

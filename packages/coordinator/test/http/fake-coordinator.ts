@@ -222,6 +222,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { conversation, tasks: [], tasksLeftOut: 0 };
   }
 
+  recording: ReadApi["recording"] = async () => {
+    throw new TriadError("TRIAD_TASK_NOT_FOUND");
+  };
+
   step: ReadApi["step"] = async () => {
     throw new TriadError("TRIAD_TASK_NOT_FOUND");
   };

@@ -27,6 +27,13 @@ import { effectParamsSchema, idParamsSchema } from "../shapes/requests.ts";
 import { taskFilter } from "../shapes/task-filter.ts";
 import { taskId } from "./task-routes.ts";
 
+const recordingHead = z.looseObject({
+  format: z.number().describe("The version of the format: 1."),
+  task: z.string(),
+  conversation: z.string(),
+  obstacle: z.exactOptional(z.string()).describe("Why the task can't be replayed."),
+});
+
 export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, observer: ObserverApi, large: LargeAnswers): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
@@ -62,6 +69,21 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
       if (!/^[1-9]\d{0,8}$/.test(request.params.n)) throw new TriadError("TRIAD_TASK_NOT_FOUND", "The task has no step with this number.");
       return large.send(reply, await reads.step(id, Number(request.params.n)));
     },
+  });
+
+  routes.get("/v1/tasks/:id/recording", {
+    config: { right: "read", inSpaces: true },
+    schema: {
+      tags: ["tasks"],
+      operationId: "getRecording",
+      summary: "A task with its history and the whole results of its calls, as `triad replay` and `replayTask` read it.",
+      params: idParamsSchema,
+      response: {
+        200: jsonAnswer("The recording. Its other fields are only for a replay.", recordingHead),
+        ...errorAnswers("TRIAD_TASK_NOT_FOUND", "TRIAD_BODY_TOO_LARGE", "TRIAD_BODY_UNAVAILABLE"),
+      },
+    },
+    handler: async (request, reply) => large.send(reply, await (await reads.current()).recording(taskId(request.params.id))),
   });
 
   routes.get("/v1/conversations/:id/timeline", {
