@@ -10,16 +10,18 @@
  * ```
  */
 
+import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
-import { TriadError } from "@triad/protocol";
+import { messageOf, TriadError } from "@triad/protocol";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamDefinition } from "./define.ts";
+import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { labelOf } from "./services/model.ts";
 import { Conversation } from "./testing/conversation.ts";
 import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";
 import { runStepWith } from "./testing/run-step.ts";
-import type { StepGiven, StepRun } from "./testing/step-run.ts";
-import type { TestAdapters } from "./testing/test-models.ts";
+import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
+import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
 
 /** Model objects are used as they are. A model's name is refused, because it would call an endpoint that no test has set up. */
 const ADAPTERS: TestAdapters = {
@@ -54,6 +56,38 @@ export function testConversation(team: TeamDefinition, given: ConversationGiven 
   return new Conversation(ADAPTERS, team, given);
 }
 
+/**
+ * Replays a task that `triad replay --task ID --keep FILE` has kept. Tools and effects are answered from the recording, and none of them runs. `model` gets the
+ * requests that the recording does not have.
+ * ```ts
+ * const { verdict, now } = await replayTask(team, "test/refund.json", { model: ["Shall I refund it?"] });
+ * ```
+ * @param recording a file, or what `client.recording(id)` has returned
+ * @throws TriadError TRIAD_BAD_REQUEST if that is no recording
+ */
+export async function replayTask(
+  team: TeamDefinition,
+  recording: string | URL | object,
+  { model, ...changes }: ReplayChanges & Pick<StandIns, "model"> = {},
+): Promise<Replayed> {
+  const [{ readRecording, replayRecording }, { Allowance }] = await Promise.all([
+    import("./replay/replay-task.ts"),
+    import("./replay/allowance.ts"),
+  ]);
+  const isFile = typeof recording === "string" || recording instanceof URL;
+  const past = isFile ? readRecording(await jsonIn(recording), String(recording)) : readRecording(recording, "the value");
+  return replayRecording(team, past, { ...changes, models: modelsOf(model, ADAPTERS), sdk: LAZY_SDK, allowance: new Allowance() });
+}
+
+async function jsonIn(file: string | URL): Promise<unknown> {
+  try {
+    return JSON.parse(await readFile(file, "utf8"));
+  } catch (cause) {
+    throw new TriadError("TRIAD_BAD_REQUEST", `the recording ${file} can't be read: ${messageOf(cause)}`, undefined, { cause });
+  }
+}
+
+export type { ReplayAction, ReplayChanges, Replayed, ReplaySide, ReplayVerdict } from "./replay/replay-types.ts";
 export type { AgentRequest, ConversationGiven, MessageOptions, Reply, TestConversation } from "./testing/conversation-types.ts";
 /**
  * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run the test once with

@@ -2,7 +2,15 @@
 export { type ActorInput, type ActorOutput, type ActorState, IDLE_ACTOR, stepActor } from "./actor/actor.ts";
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
-export { EffectMatcher, likeOf, type RecordedEffect, type SoughtEffect, settledLike, unsettled } from "./effects/effect-matcher.ts";
+export {
+  EffectMatcher,
+  hasSameInput,
+  likeOf,
+  type RecordedEffect,
+  type SoughtEffect,
+  settledLike,
+  unsettled,
+} from "./effects/effect-matcher.ts";
 export { particularsOf } from "./effects/names-and-numbers.ts";
 export { type DueResult, ResultOrder } from "./effects/result-order.ts";
 export { sketchOf } from "./effects/text-sketch.ts";

@@ -5,6 +5,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MemoryLeader } from "@triad/coordinator/memory";
 import {
+  type Assignment,
   type Body,
   type Command,
   type CommandResult,
@@ -41,6 +42,10 @@ export interface ClusterOwner {
   ended?(dispatch: Dispatch, outcome: StepOutcome): boolean;
   /** Gets each command of the worker before the leader does. It may change or answer it, or lose the worker. */
   intercept?(command: Command): Command | CommandResult | Promise<Command>;
+  /** Changes a choice of the router. */
+  picked?(pick: Assignment): Assignment;
+  /** Answers in the leader's place if a step wants a file, or the memory of its user. */
+  ask?(request: StepRequest): Promise<never>;
   wallMs?(): number;
 }
 
@@ -79,12 +84,13 @@ export class MemoryCluster {
         wallMs: () => owner.wallMs?.() ?? Date.now(),
         run: (dispatch) => this.run(dispatch),
         abort: (fence) => this.abort(fence),
+        picked: (pick) => owner.picked?.(pick) ?? pick,
       },
     );
     const reader = {
       read: async (conversation: string, from: number, to: number) => this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
-      ask: (request: StepRequest) => this.leader.steps.answer(request),
+      ask: (request: StepRequest) => owner.ask?.(request) ?? this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
     this.sink = stepSettler({
@@ -197,7 +203,8 @@ export class MemoryCluster {
     return this.leader.nowMs - Date.now();
   }
 
-  private store(text: string): ReturnType<typeof splitBody>["body"] {
+  /** Keeps a text that is too large for the log. */
+  store(text: string): ReturnType<typeof splitBody>["body"] {
     const { body } = splitBody(text, new TextEncoder().encode(text), sha256);
     this.bodies.set(body.ref, text);
     return body;

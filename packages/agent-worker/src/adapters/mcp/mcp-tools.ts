@@ -71,6 +71,7 @@ function toolOf(definition: Definition, connection: McpConnection): Tool {
     description,
     inputSchema: jsonSchema({ ...inputSchema, properties: inputSchema.properties ?? {} } as Parameters<typeof jsonSchema>[0]),
     onDoubt: isHarmless ? "sameKey" : "ask",
+    ...(annotations?.readOnlyHint === true ? { readOnly: true } : {}),
     execute: async (input: never, { abortSignal, toolCallId }: ToolCallOptions) => {
       const result = (await connection.request(async (client) => {
         const tool = client.toolsFromDefinitions({ tools: [definition] })[name];

@@ -24,6 +24,7 @@ import type { TokenCounts } from "./price.ts";
 import { withinBudget } from "./prompt-results.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect } from "./stream-answer.ts";
+import { shortDigest } from "./tool-size.ts";
 
 const NAME = "model";
 
@@ -98,7 +99,15 @@ async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, came:
 async function answered(options: LanguageModelV4CallOptions, given: RecordedModelPorts, ask: Ask): Promise<Answer> {
   given.checkTools();
   const read = given.prompts.read(options, given.promptTokens);
-  const answer = (await given.effects.run(callOf(options, read, given), (key) =>
+  const { tools = [] } = options;
+  // The input has only the names of the tools.
+  const setupOf = (): { readonly setup?: string } => (tools.length === 0 ? {} : { setup: shortDigest(tools) });
+  const call: EffectCall = {
+    ...callOf(options, read, given),
+    hasProviderTools: tools.some(({ type }) => type === "provider"),
+    isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === setupOf().setup,
+  };
+  const answer = (await given.effects.run(call, (key) =>
     firstAnswer(given.models, given, async (model, ports, began) => {
       const headers = { ...options.headers, "idempotency-key": key };
       const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
@@ -117,7 +126,7 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
         return { ...said, response: about, tokensIn, tokensOut: outputTokens.total ?? 0, tokensInCached, tokensInCacheWrite };
       };
       const label = model.declared ?? ports.label;
-      return { ...(await askCounted(label, once, ports)), ...(label === ports.label ? {} : { fallback: label }) };
+      return { ...(await askCounted(label, once, ports)), ...setupOf(), ...(label === ports.label ? {} : { fallback: label }) };
     }),
   )) as Answer;
   given.spend(answer);

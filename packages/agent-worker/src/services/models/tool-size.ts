@@ -14,6 +14,14 @@ const described = new WeakMap<object, Map<string, Described>>();
 const NO_SCHEMA = {};
 const DESCRIPTIONS_KEPT = 256;
 
+/** Of what a model gets beside the input of its call, which has only the tools' names. Undefined if there is nothing. */
+export async function setupDigest(tools: readonly ToolSpec[], settings: object = {}): Promise<string | undefined> {
+  if (tools.length + Object.keys(settings).length === 0) return undefined;
+  return shortDigest([settings, (await Promise.all(tools.map(describe))).map(({ digest }) => digest)]);
+}
+
+export const shortDigest = (value: unknown): string => hash("sha256", JSON.stringify(value), "hex").slice(0, 16);
+
 export async function describe({ name, description, inputSchema, more }: ToolSpec): Promise<Described> {
   const schema = (inputSchema ?? NO_SCHEMA) as object;
   const byWords = described.get(schema) ?? new Map<string, Described>();

@@ -189,10 +189,10 @@ export abstract class TurnBase {
 
   async effect<T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options: EffectOptions = {}): Promise<T> {
     this.randomness.turnOff(name);
-    const { onDoubt = "sameKey", id, certain, undo, limits } = options;
+    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
     const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
     return (await this.effects.run(
-      { kind: OWN_CALL, name, input, onDoubt, certain, undo, place, ...(id === undefined ? {} : { id }) },
+      { kind: OWN_CALL, name, input, onDoubt, certain, undo, place, readOnly, ...(id === undefined ? {} : { id }) },
       run,
     )) as T;
   }

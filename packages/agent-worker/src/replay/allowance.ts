@@ -1,0 +1,44 @@
+/** What the replays of one run may really call, and what they have paid. A replay is outside the cluster's budgets, so it has its own. */
+import { modelOf, type Recording, usd } from "@triad/protocol";
+import type { SdkPorts } from "../services/ports.ts";
+import type { ModelOf } from "../testing/test-models.ts";
+import type { ReplayChanges } from "./replay-types.ts";
+
+export class Allowance {
+  spentUsd = 0;
+  modelCalls = 0;
+  /** Why models were not asked. */
+  readonly refusals: Set<string> = new Set();
+  private readonly budgetUsd: number;
+  private readonly models: ReadonlySet<string> | undefined;
+
+  /** @param models default: any */
+  constructor(budgetUsd: number = Number.POSITIVE_INFINITY, models?: readonly string[]) {
+    this.budgetUsd = budgetUsd;
+    this.models = models && new Set(models);
+  }
+
+  /** Undefined if a model may be asked. */
+  refusal(model?: string): string | undefined {
+    const isNew = model !== undefined && this.models?.has(model) === false;
+    if (!isNew && this.spentUsd < this.budgetUsd) return undefined;
+    const why = isNew
+      ? `these tasks were never sent to ${model}; --allow-model ${model} sends them`
+      : `the budget of ${usd(this.budgetUsd)} is spent; --budget raises it`;
+    this.refusals.add(why);
+    return why;
+  }
+}
+
+/** The models that a task was meant for. */
+export function modelsIn({ calls }: Recording): readonly string[] {
+  return calls.flatMap(({ kind, input }) => (kind === "model" ? (modelOf(input) ?? []) : []));
+}
+
+export interface ReplaySetup extends ReplayChanges {
+  readonly models: ModelOf;
+  readonly sdk: SdkPorts;
+  readonly allowance: Allowance;
+  readonly asksAlways?: boolean;
+  readonly liveReads?: boolean;
+}

@@ -1,0 +1,89 @@
+/**
+ * Finds the recorded answer to a call.
+ *
+ * - A call is found by its name and its whole input, and each record answers once.
+ * - A read may take any equal read of its conversation, if no write lies between the two.
+ */
+import { type Dispatch, limits, type RecordedCall, type Recording, TOOL_PREFIX, utf8Length } from "@triad/protocol";
+import { hasSameInput } from "../core/index.ts";
+import type { TeamDefinition } from "../define.ts";
+
+export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & { readonly plainDigest?: string };
+export type Place = Pick<Dispatch, "task" | "step" | "attempt">;
+
+/** A character has up to four bytes. */
+const isWhole = (input: string): boolean => utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");
+
+const isAlike = (call: RecordedCall, sought: Sought): boolean =>
+  call.name === sought.name && ((call.input === sought.input && isWhole(call.input)) || hasSameInput(call, sought));
+
+export const hasEnded = ({ value, error }: RecordedCall): boolean => value !== undefined || error !== undefined;
+
+export class TaskRecord {
+  /** The names of the calls that only read. Those of tools that a step makes itself are added when it calls them. */
+  readonly reads: Set<string>;
+  private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
+  private readonly used = new Map<RecordedCall, Place>();
+
+  constructor({ agents }: TeamDefinition, past: Pick<Recording, "calls" | "earlier" | "later">) {
+    const tools = agents.flatMap(({ tools: own = {} }) => Object.entries(own));
+    const names = (readOnly: boolean): Set<string> =>
+      new Set(tools.flatMap(([name, tool]) => ((tool.readOnly === true) === readOnly ? [TOOL_PREFIX + name] : [])));
+    const writes = names(false);
+    this.reads = new Set([...names(true)].filter((name) => !writes.has(name)));
+    this.past = past;
+  }
+
+  isAction({ kind, name }: RecordedCall): boolean {
+    return kind === "question" || (kind === "deed" && !this.reads.has(name));
+  }
+
+  /** What the past did, and the replay has not. */
+  get leftOut(): readonly RecordedCall[] {
+    return this.past.calls.filter((call) => this.isAction(call) && !this.used.has(call));
+  }
+
+  /** The records that may answer, the best first. A failure or a model's answer that ended an attempt comes again in the next one. */
+  candidates(sought: Sought, place: Place): readonly RecordedCall[] {
+    const isHere = ({ task, step }: Omit<Place, "attempt">): boolean => task === place.task && step === place.step;
+    const alike = this.past.calls.filter((call) => isAlike(call, sought));
+    const free = alike.filter((call) => !this.used.has(call));
+    const again = alike.filter((call) => {
+      const use = this.used.get(call);
+      return use !== undefined && isHere(use) && use.attempt < place.attempt && (call.kind === "model" || call.error !== undefined);
+    });
+    return [...free.filter(isHere), ...again, ...free.filter((call) => !isHere(call))];
+  }
+
+  use(call: RecordedCall, place: Place): RecordedCall {
+    this.used.set(call, place);
+    return call;
+  }
+
+  take(sought: Sought, place: Place): RecordedCall | undefined {
+    const [call] = this.candidates(sought, place);
+    return call && this.use(call, place);
+  }
+
+  takeRead(sought: Sought, place: Place): RecordedCall | undefined {
+    const { earlier, calls, later } = this.past;
+    const isWrite = (call: RecordedCall): boolean => call.kind === "deed" && this.isAction(call);
+    const [own] = this.candidates(sought, place);
+    const isAsBefore = own?.task === place.task && own.step === place.step;
+    const skipped = (call: RecordedCall): boolean =>
+      call.task === place.task && call.step < place.step && isWrite(call) && !this.used.has(call);
+    if (own !== undefined && isAsBefore && !calls.some(skipped)) return this.use(own, place);
+    let writes = earlier.filter(isWrite).length + [...this.used.keys()].filter(isWrite).length;
+    const valid: RecordedCall[] = [];
+    for (const call of [...earlier, ...calls, ...later]) {
+      if (isWrite(call)) writes--;
+      else if (writes === 0 && hasEnded(call) && isAlike(call, sought)) valid.push(call);
+    }
+    return valid.find((call) => calls.includes(call)) ?? valid.findLast((call) => earlier.includes(call)) ?? valid[0];
+  }
+
+  /** The value that the step has noted, such as its time. */
+  noted(name: string, { task, step }: Place): string | undefined {
+    return this.past.calls.find((call) => call.name === name && call.task === task && call.step === step)?.value;
+  }
+}

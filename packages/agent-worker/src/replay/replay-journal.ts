@@ -1,0 +1,112 @@
+/** The first wall of a replay. Every effect passes this journal, which answers from the record. Only models and allowed reads are really called. */
+import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
+import { type EffectCall, type JournalPorts, kindOf } from "../services/effects/effect-call.ts";
+import { readInput } from "../services/effects/effect-input.ts";
+import { EffectJournal } from "../services/effects/effect-journal.ts";
+import type { StepBegin } from "../services/effects/guesses/transient-values.ts";
+import { textToValue } from "../services/effects/stored-value.ts";
+import { recordToError } from "../services/effects/thrown-error.ts";
+import type { UndoWork } from "../services/effects/undo-work.ts";
+import { hasEnded, type Sought, type TaskRecord } from "./record.ts";
+import { unsealed } from "./seal.ts";
+
+type Invoke = (key: string) => unknown;
+
+/** What the journals of one replay share. */
+export interface JournalOwner {
+  readonly record: TaskRecord;
+  readonly live: { modelCalls: number; reads: number };
+  /** Models are asked even if their request is recorded. */
+  readonly asksAlways: boolean;
+  readonly liveReads: boolean;
+  /** Stays pending if no more models may be asked. */
+  mayAsk(): Promise<void>;
+  /** Ends the replay. Stays pending. */
+  stop(verdict: "other actions" | "unknown", why: string): Promise<never>;
+}
+
+const shown = (name: string): string =>
+  name.startsWith(TOOL_PREFIX) ? `the tool ${name.slice(TOOL_PREFIX.length)}` : `the effect ${name}`;
+
+export class ReplayJournal extends EffectJournal {
+  private readonly place: Dispatch;
+  private readonly owner: JournalOwner;
+  /** Without the rendered prompts, so that a changed template counts as a change. */
+  private readonly began: StepBegin;
+
+  constructor(dispatch: Dispatch, ports: JournalPorts, owner: JournalOwner) {
+    super(dispatch, ports);
+    this.place = dispatch;
+    this.owner = owner;
+    this.began = { ...ports.begin, prompts: new Map() };
+  }
+
+  override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
+    // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty function below.
+    if (undoing === null || kindOf(call).endedBy !== "worker") return super.run(call, invoke, undoing);
+    let found: RecordedCall | undefined;
+    const { facts: own, undo } = call;
+    const facts = own && { facts: { keep: own.keep, changes: () => (found === undefined ? own.changes() : found.facts) } };
+    const answer: Invoke = async (key) => {
+      // A call whose failure leaves a doubt is made twice.
+      found ??= await this.find(call);
+      if (found === undefined) return this.unrecorded(call, () => invoke(key));
+      if (!hasEnded(found)) return this.owner.stop("unknown", `${shown(call.name)} has no recorded result`);
+      if (found.error !== undefined) throw recordToError(found.error);
+      return textToValue(found.value ?? "");
+    };
+    return super.run({ ...call, ...facts, place: undefined, undo: undo && (() => undefined) }, answer, undoing);
+  }
+
+  override note<T>(name: string, make: () => T): T {
+    const value = this.owner.record.noted(name, this.place);
+    return super.note(name, value === undefined ? make : () => textToValue(value) as T);
+  }
+
+  private async find(call: EffectCall): Promise<RecordedCall | undefined> {
+    const { record } = this.owner;
+    // The digests of a part are cached, with the prompts taken out.
+    const input = readInput({ ...call, ...(call.parts && { parts: call.parts.map((part) => ({ ...part })) }) }, this.began);
+    const sought = { ...input.sought, input: input.shown() };
+    if (kindOf(call).work === "model") return this.findAnswer(call, sought);
+    if (call.readOnly !== true) return record.take(sought, this.place);
+    record.reads.add(call.name);
+    return record.takeRead(sought, this.place);
+  }
+
+  private async findAnswer({ isAnsweredBy }: EffectCall, sought: Sought): Promise<RecordedCall | undefined> {
+    const { record, live, asksAlways } = this.owner;
+    // The digests of a round don't cover its model.
+    const candidates = (): readonly RecordedCall[] =>
+      record.candidates(sought, this.place).filter((call) => modelOf(call.input) === modelOf(sought.input));
+    // This builds the request of a round. So the team's own functions, such as `instructions`, run within the seal.
+    await isAnsweredBy?.({});
+    for (const call of asksAlways ? [] : candidates()) {
+      // A failure says nothing about its request. It is repeated as long as the task goes the same way.
+      const fits =
+        call.value === undefined
+          ? live.modelCalls === 0 && call.task === this.place.task && call.step === this.place.step
+          : await (isAnsweredBy?.(textToValue(call.value) as object) ?? true);
+      if (fits && candidates().includes(call)) return record.use(call, this.place);
+    }
+    return undefined;
+  }
+
+  private async unrecorded(call: EffectCall, invoke: () => unknown): Promise<unknown> {
+    const { owner } = this;
+    const { name, readOnly, hasProviderTools } = call;
+    const { work } = kindOf(call);
+    if (work === "model") {
+      if (hasProviderTools === true)
+        return owner.stop("unknown", "the model was not asked, because its provider would run tools of its own");
+      await owner.mayAsk();
+      owner.live.modelCalls++;
+      return unsealed(invoke);
+    }
+    if (work === "note" || name === "needsApproval") return invoke();
+    if (readOnly !== true) return owner.stop("other actions", `${shown(name)} was not called like this before`);
+    if (!owner.liveReads) return owner.stop("unknown", `${shown(name)} only reads, but this call is not recorded; --live-reads makes it`);
+    owner.live.reads++;
+    return unsealed(invoke);
+  }
+}

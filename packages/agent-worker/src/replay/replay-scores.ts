@@ -1,0 +1,159 @@
+/** Scores both sides of a replay with the new version's scores, and says what the differences show. */
+import {
+  CLUSTER_VOICE,
+  type Comparison,
+  comparisonOf,
+  type Dispatch,
+  FEATURE_LEVEL,
+  type Interval,
+  meanInterval,
+  type Recording,
+  spoken,
+  sumsOf,
+} from "@triad/protocol";
+import pino from "pino";
+import type { AgentDefinition, TeamDefinition } from "../define.ts";
+import type { ScoreDefinition } from "../definition.ts";
+import { never } from "../services/effects/effect-call.ts";
+import { runScores } from "../services/scores/run-scores.ts";
+import type { Scored, ScoredTask, ScoreTools } from "../services/scores/score-types.ts";
+import { ConversationMemory } from "../services/steps/conversation-memory.ts";
+import { sha256 } from "../sha256.ts";
+import { startStep } from "../testing/step-start.ts";
+import type { ReplaySetup } from "./allowance.ts";
+import { TaskRecord } from "./record.ts";
+import type { Replayed, ReplaySide } from "./replay-types.ts";
+import { Walls } from "./walls.ts";
+
+const HISTORY_EVENTS = 96;
+/** What a task has only when it has ended. */
+const OF_THE_END: ReadonlySet<unknown> = new Set(["status", "output", "error", "refusal", "facts", "costUsd", "durationMs"]);
+const NONE: Scored = { score: null };
+
+export async function withScores(team: TeamDefinition, past: Recording, replayed: Replayed, setup: ReplaySetup): Promise<Replayed> {
+  const { verdict, before, now, live } = replayed;
+  if (team.scores === undefined || verdict === "unknown" || verdict === "not replayable") return replayed;
+  const isRepeated = verdict === "same" && live.modelCalls === 0 && before.input === now.input;
+  const sides: [Record<string, Scored>, Record<string, Scored>] = [{}, {}];
+  for (const score of team.scores) {
+    const { name } = score;
+    const scoring = { team, past, score, setup };
+    // No judge is paid for a task that is repeated exactly.
+    const stored = { score: Object.hasOwn(past.end.scores, name) ? (past.end.scores[name] ?? null) : null };
+    const fresh = await scoreOf(scoring, now, isRepeated ? stored : undefined);
+    sides[1][name] = fresh;
+    sides[0][name] = isRepeated ? fresh : await scoreOf(scoring, before);
+  }
+  return { ...replayed, before: { ...before, scores: sides[0] }, now: { ...now, scores: sides[1] } };
+}
+
+interface Scoring {
+  readonly team: TeamDefinition;
+  readonly past: Recording;
+  readonly score: ScoreDefinition;
+  readonly setup: ReplaySetup;
+}
+
+/** Runs a score as a step of the scoring agent, behind the walls. @param unasked the result if the score wants a model, which is then not asked */
+async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, unasked?: Scored): Promise<Scored> {
+  const { promise: result, resolve } = Promise.withResolvers<Scored>();
+  const instead = (given: Scored): Promise<never> => {
+    resolve(given);
+    return never();
+  };
+  // A task that was stopped has no end. A score that asks for it does not apply.
+  const task = new Proxy(taskOf(past, side), {
+    get(target, field: keyof ScoredTask) {
+      if (side.status !== "stopped" || !OF_THE_END.has(field)) return target[field];
+      resolve(NONE);
+      throw new Error("the task was stopped");
+    },
+  });
+  const step: AgentDefinition["step"] = async (turn) => {
+    const generate = unasked === undefined ? turn.generate.bind(turn) : () => instead(unasked);
+    const tools: ScoreTools = { generate, signal: turn.signal };
+    resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NONE);
+    return turn.finish();
+  };
+  const walls = new Walls(new TaskRecord(team, { calls: [], earlier: [], later: [] }), setup);
+  const scorer = { ...(team.scorer as AgentDefinition), step };
+  const dispatch = dispatchOf(past, scorer.name, score.name);
+  const start = walls.seal(() =>
+    startStep({ ...team, scorer }, dispatch, {
+      ...walls.surroundings(dispatch),
+      memory: new ConversationMemory({ read: never, readBody: never, ask: never }, sha256),
+      effects: { record: async () => ({ outcome: "ok" }) },
+      log: pino({ level: "silent" }, { write: () => undefined }),
+    }),
+  );
+  const failed = (error: string | undefined): Scored => ({ score: null, error: error ?? "it did not end" });
+  return Promise.race([
+    result,
+    walls.whenStopped.then(() => failed(walls.stopped?.why)),
+    start.outcome.then((outcome) => failed(outcome.kind === "failed" ? outcome.error.message : undefined)),
+  ])
+    .then((scored) => (walls.stopped === undefined ? scored : failed(walls.stopped.why)))
+    .finally(() => start.leave());
+}
+
+function dispatchOf({ task, conversation }: Recording, agent: string, variant: string): Dispatch {
+  return {
+    ...{ no: 1, fence: 1, task: `${task} ${crypto.randomUUID()}`, step: 1, member: 0, attempt: 1, start: 1, alone: false },
+    ...{ conversation, agent, variant, input: "", requires: {}, facts: {}, ensemble: false, level: FEATURE_LEVEL },
+    ...{ events: [], eventsTotal: 0, root: "", context: new Uint8Array() },
+  };
+}
+
+function taskOf({ task, conversation, request, history, end }: Recording, side: ReplaySide): ScoredTask {
+  const { input, output, error, refusal, facts, agents, toolCalls, costUsd } = side;
+  const said = spoken(history).filter(({ type, by, text }) => type !== "ended" && text !== "" && by !== CLUSTER_VOICE);
+  return {
+    ...{ task, conversation, user: request.user, input, output, error, refusal, facts, agents, toolCalls, costUsd },
+    status: side.status === "completed" ? "completed" : "failed",
+    history: [...said.slice(-HISTORY_EVENTS), ...request.observations].map(({ by, text }) => ({ by, text })),
+    // A replay does not measure time.
+    durationMs: end.durationMs,
+  };
+}
+
+export interface ScoreChange {
+  readonly name: string;
+  /** Those with this score on both sides. */
+  readonly tasks: number;
+  readonly conversations: number;
+  readonly up: number;
+  readonly down: number;
+  /** The means of the conversations' means. Null without tasks, like `difference`. */
+  readonly before: number | null;
+  readonly now: number | null;
+  readonly difference: Interval | null;
+  readonly comparison: Exclude<Comparison, "learning"> | "unclear";
+  /** The tasks for which the score has failed. */
+  readonly errors: number;
+}
+
+const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+
+/** Each task is compared with itself. The tasks of a conversation are not independent, so a conversation counts once. */
+export function scoreChanges(names: readonly string[], all: readonly Replayed[]): readonly ScoreChange[] {
+  return names.map((name) => {
+    const pairs = all.flatMap(({ conversation, before, now }) => {
+      const [old, fresh] = [before.scores?.[name]?.score, now.scores?.[name]?.score];
+      return old == null || fresh == null ? [] : [{ conversation, old, fresh }];
+    });
+    const groups = [...Map.groupBy(pairs, ({ conversation }) => conversation).values()];
+    const means = groups.map((group) => ({ old: meanOf(group.map(({ old }) => old)), fresh: meanOf(group.map(({ fresh }) => fresh)) }));
+    const difference = meanInterval(sumsOf(means.map(({ old, fresh }) => fresh - old)), names.length, -1);
+    const comparison = comparisonOf(difference);
+    return {
+      ...{ name, tasks: pairs.length, conversations: groups.length },
+      up: pairs.filter(({ old, fresh }) => fresh > old).length,
+      down: pairs.filter(({ old, fresh }) => fresh < old).length,
+      before: difference === undefined ? null : meanOf(means.map(({ old }) => old)),
+      now: difference === undefined ? null : meanOf(means.map(({ fresh }) => fresh)),
+      difference: difference ?? null,
+      comparison: comparison === "learning" ? "unclear" : comparison,
+      errors: all.filter(({ before, now }) => (now.scores?.[name]?.error ?? before.scores?.[name]?.error) !== undefined).length,
+    };
+  });
+}

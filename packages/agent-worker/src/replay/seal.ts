@@ -1,0 +1,87 @@
+/**
+ * The second wall of a replay. The journal answers every effect, but code outside of effects can still reach the world. So sealed code gets no connection,
+ * no other process or thread, and changes no file. This stops accidents, and is no sandbox.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import childProcess from "node:child_process";
+import dgram from "node:dgram";
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { Socket } from "node:net";
+import threads from "node:worker_threads";
+import { never } from "../services/effects/effect-call.ts";
+
+/** Hears what the code has tried, such as "start a process". */
+type Breach = (what: string) => void;
+
+const current = new AsyncLocalStorage<Breach | undefined>();
+let isInstalled = false;
+
+/** The seal holds for all that `run` starts. Other code of the process is not affected. */
+export function sealed<T>(breach: Breach, run: () => T): T {
+  if (!isInstalled) install();
+  isInstalled = true;
+  return current.run(breach, run);
+}
+
+/** For a call that a replay may really make. */
+export const unsealed = <T>(run: () => T): T => current.run(undefined, run);
+
+export const isSealed = (): boolean => current.getStore() !== undefined;
+
+interface Guard {
+  applies?(self: unknown, args: readonly unknown[]): boolean;
+  /** Libraries use sockets in callbacks, where an error would end the process. So these calls do nothing. */
+  instead?(self: unknown): unknown;
+}
+
+function guard(owner: object, names: readonly string[], what: string, { applies, instead }: Guard = {}): void {
+  const refuse = (self: unknown, args: readonly unknown[]): { readonly result: unknown } | undefined => {
+    const breach = current.getStore();
+    if (breach === undefined || applies?.(self, args) === false) return undefined;
+    breach(what);
+    if (instead === undefined) throw new Error(`a replay does not let code ${what}`);
+    return { result: instead(self) };
+  };
+  for (const name of names) {
+    const real: unknown = Reflect.get(owner, name);
+    if (typeof real !== "function") continue;
+    const guarded = new Proxy(real, {
+      apply: (target, self, args) => (refuse(self, args) ?? { result: Reflect.apply(target, self, args) }).result,
+      construct: (target, args, made) => refuse(undefined, args) ?? Reflect.construct(target, args, made),
+    });
+    Reflect.set(owner, name, guarded);
+  }
+}
+
+const CHANGES = "appendFile chmod chown copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink utimes writeFile".split(" ");
+const withSync = (names: readonly string[]): readonly string[] => names.flatMap((name) => [name, `${name}Sync`]);
+
+function opensToWrite(_self: unknown, [, flags]: readonly unknown[]): boolean {
+  const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+  return typeof flags === "number"
+    ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0
+    : typeof flags === "string" && /[wa+]/.test(flags);
+}
+
+function install(): void {
+  const network = "use the network";
+  const output: ReadonlySet<unknown> = new Set([process.stdout, process.stderr]);
+  guard(globalThis, ["fetch"], network, { instead: never });
+  guard(Socket.prototype, ["connect"], network, { instead: (socket) => Object.assign(socket as Socket, { connecting: true }) });
+  // A pool may hold an open connection.
+  const isOpen = (socket: unknown): boolean => !output.has(socket);
+  guard(Socket.prototype, ["write"], network, { applies: isOpen, instead: () => true });
+  guard(Socket.prototype, ["end"], network, { applies: (socket, [data]) => isOpen(socket) && data != null, instead: (socket) => socket });
+  guard(dgram.Socket.prototype, ["send"], network, { instead: () => undefined });
+  guard(childProcess.ChildProcess.prototype, ["spawn"], "start a process");
+  guard(childProcess, ["spawnSync", "execSync", "execFileSync"], "start a process");
+  guard(threads, ["Worker"], "start a thread");
+  const files = "change a file";
+  guard(fs, [...withSync(CHANGES), "createWriteStream"], files);
+  guard(fs, withSync(["open"]), files, { applies: opensToWrite });
+  guard(fs, withSync(["write", "writev"]), files, { applies: (_fs, [fd]) => fd !== 1 && fd !== 2 });
+  guard(fs.promises, CHANGES, files);
+  guard(fs.promises, ["open"], files, { applies: opensToWrite });
+  syncBuiltinESMExports();
+}

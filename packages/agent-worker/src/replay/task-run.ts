@@ -1,0 +1,130 @@
+/** Runs a recorded task on a team, in a cluster in memory. It has the ids, the times and the history that it really had, and people answer as they did. */
+import { isDeepStrictEqual } from "node:util";
+import { placeHistory, type Question, recordingOf } from "@triad/coordinator/memory";
+import { AS_WRITTEN, type Assignment, type Command, type Dispatch, type RecordedCall, type Recording } from "@triad/protocol";
+import type { TeamDefinition } from "../define.ts";
+import type { MemoryCluster } from "../testing/memory-cluster.ts";
+import type { ReplayChanges } from "./replay-types.ts";
+import type { Walls } from "./walls.ts";
+
+const unscored = new WeakMap<TeamDefinition, TeamDefinition>();
+
+/** The same object each time, so that its manifest is made once. */
+function withoutScorer(team: TeamDefinition): TeamDefinition {
+  const { scorer: _, ...rest } = team;
+  unscored.set(team, unscored.get(team) ?? rest);
+  return unscored.get(team) as TeamDefinition;
+}
+
+const STOPPED = Symbol("stopped");
+/** With any other reason, the router has made a choice. */
+const NO_CHOICE: ReadonlySet<string> = new Set(["named", "retry", "lost"]);
+
+export class TaskRun {
+  readonly cluster: MemoryCluster;
+  private readonly team: TeamDefinition;
+  private readonly past: Recording;
+  private readonly changes: ReplayChanges;
+  private readonly walls: Walls;
+  /** It moves only when a wait ends. */
+  private nowMs: number;
+  /** The record of each question and sleep. */
+  private readonly waits = new Map<string, RecordedCall>();
+
+  /** @throws TriadError if a cluster would refuse the team */
+  constructor(team: TeamDefinition, past: Recording, changes: ReplayChanges, walls: Walls) {
+    this.team = team;
+    this.past = past;
+    this.changes = changes;
+    this.walls = walls;
+    this.nowMs = past.startedAt;
+    this.cluster = walls.cluster(withoutScorer(team), {
+      wallMs: () => this.nowMs,
+      picked: (pick) => this.picked(pick),
+      dispatched: (dispatch) => this.dispatched(dispatch),
+      intercept: (command) => this.withRecordedIds(command),
+    });
+    placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
+  }
+
+  /** Returns the recording of the new run. @throws TriadError if the team refuses the request */
+  async run(): Promise<Recording> {
+    const { cluster, past, changes, walls } = this;
+    const { leader } = cluster;
+    const facts = { ...past.userFacts, ...past.request.facts, ...changes.facts };
+    leader.submit(past.task, { ...past.request, conversation: past.conversation, input: changes.input ?? past.request.input, facts });
+    void walls.whenStopped.then(() => cluster.fail(STOPPED));
+    try {
+      do await cluster.quiet();
+      while (cluster.isBusy || (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.goOn()));
+    } catch (error) {
+      if (error !== STOPPED) throw error;
+    }
+    return recordingOf(leader.state, leader.task(past.task), async (body) => cluster.textOf(body));
+  }
+
+  /** Ends the wait that ended first in the past. Returns false if the task can't go on. */
+  private goOn(): boolean {
+    const { leader } = this.cluster;
+    const waits = leader.waiting().map((wait) => ({ wait, call: this.recordOf(wait) }));
+    const unasked = waits.find(({ wait, call }) => !wait.isSleep && call === undefined);
+    if (unasked !== undefined) {
+      void this.walls.stop("other actions", "a person was not asked this before");
+      return false;
+    }
+    const [{ wait, call } = {}] = waits.sort((a, b) => (a.call?.endedAt ?? Number.MAX_VALUE) - (b.call?.endedAt ?? Number.MAX_VALUE));
+    this.nowMs = Math.max(this.nowMs, call?.endedAt ?? 0);
+    if (wait === undefined || wait.isSleep || call?.value === undefined) {
+      // A sleep, the pause before an attempt, or a question that nobody has answered.
+      if (leader.skip()) return true;
+      void this.walls.stop("unknown", "it waits for something that the record does not have");
+      return false;
+    }
+    if (call.said === undefined) leader.resolve(wait, { kind: "done", value: call.value });
+    else leader.submit(`answer-${leader.state.meta().seq}`, { conversation: this.past.conversation, input: call.said });
+    return true;
+  }
+
+  private recordOf({ task, step, member, n }: Question): RecordedCall | undefined {
+    const { state } = this.cluster.leader;
+    const effect = state.effect(task, step, member, n);
+    if (effect === undefined) return undefined;
+    const key = `${task} ${step} ${n}`;
+    const known = this.waits.get(key);
+    if (known !== undefined) return known;
+    const { name, question, inputDigest, like } = effect;
+    const call = this.walls.record.take({ name, input: question ?? "", inputDigest, ...(like && { like }) }, { task, step, attempt: 1 });
+    if (call !== undefined) this.waits.set(key, call);
+    return call;
+  }
+
+  /** The router in memory has learned nothing. So the recorded choice holds, as long as the same is asked for. */
+  private picked(pick: Assignment): Assignment {
+    if (this.changes.input !== undefined || NO_CHOICE.has(pick.routing.reason)) return pick;
+    const then = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
+    if (then === undefined || NO_CHOICE.has(then.routing.reason) || !isDeepStrictEqual(then.requires, { ...pick.requires })) return pick;
+    return this.team.agents.some(({ name }) => name === then.agent) ? { ...pick, ...then } : pick;
+  }
+
+  /** Nothing is drawn by chance, and the user's facts are in their old order. */
+  private dispatched(sent: Dispatch): Dispatch {
+    const { agent, variant, userFacts } = sent;
+    const wanted = [this.changes.variant, Object.hasOwn(this.past.variants, agent) ? this.past.variants[agent] : undefined];
+    const own = this.team.agents.find(({ name }) => name === agent)?.changes;
+    const chosen = wanted.find((name) => name === AS_WRITTEN || own?.has(name ?? "") === true) ?? AS_WRITTEN;
+    const known = Object.entries(this.past.userFacts).filter(([name]) => Object.hasOwn(userFacts ?? {}, name));
+    return {
+      ...sent,
+      ...(variant === undefined ? {} : { variant: chosen }),
+      ...(userFacts && { userFacts: { ...Object.fromEntries(known), ...userFacts } }),
+    };
+  }
+
+  /** A called task gets its old ids, because keys and random values follow from them. */
+  private withRecordedIds(command: Command): Command {
+    if (command.type !== "EffectIntended" || command.call === undefined || command.call.undoes !== undefined) return command;
+    const { task, step, name, input = "", inputDigest, like } = command;
+    const then = this.walls.record.take({ name, input, inputDigest, ...(like && { like }) }, { task, step, attempt: 0 });
+    return { ...command, call: { ...command.call, ...then?.opened } };
+  }
+}

@@ -1,0 +1,86 @@
+/** Puts steps behind both walls of a replay: the journal, and the seal. */
+import { setTimeout as pause } from "node:timers/promises";
+import type { TeamDefinition } from "../define.ts";
+import { never } from "../services/effects/effect-call.ts";
+import { labelOf } from "../services/model.ts";
+import { type ClusterOwner, MemoryCluster, type OwnSurroundings } from "../testing/memory-cluster.ts";
+import type { AnyModel } from "../turn.ts";
+import type { ReplaySetup } from "./allowance.ts";
+import type { TaskRecord } from "./record.ts";
+import { type JournalOwner, ReplayJournal } from "./replay-journal.ts";
+import { isSealed, sealed, unsealed } from "./seal.ts";
+
+export interface Stop {
+  readonly verdict: "other actions" | "unknown";
+  readonly why: string;
+}
+
+/** Both walls, for the steps of one task or for one score. */
+export class Walls implements JournalOwner {
+  readonly record: TaskRecord;
+  readonly live: { modelCalls: number; reads: number } = { modelCalls: 0, reads: 0 };
+  readonly asksAlways: boolean;
+  readonly liveReads: boolean;
+  /** Why the code can't go on. */
+  stopped: Stop | undefined;
+  /** Resolves a moment after the first stop, when the calls that were made together with it have arrived too. */
+  readonly whenStopped: Promise<void>;
+  private readonly setup: ReplaySetup;
+  private readonly onStop: () => void;
+
+  constructor(record: TaskRecord, setup: ReplaySetup) {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.record = record;
+    this.setup = setup;
+    this.asksAlways = setup.asksAlways === true;
+    this.liveReads = setup.liveReads === true;
+    this.whenStopped = promise;
+    this.onStop = resolve;
+  }
+
+  stop(verdict: Stop["verdict"], why: string): Promise<never> {
+    // A new action is a finding, whatever else is unknown.
+    if (this.stopped === undefined || (verdict === "other actions" && this.stopped.verdict === "unknown")) this.stopped = { verdict, why };
+    setImmediate(this.onStop);
+    return never();
+  }
+
+  async mayAsk(model?: string): Promise<void> {
+    const refusal = this.stopped?.why ?? this.setup.allowance.refusal(model);
+    if (refusal !== undefined) await this.stop("unknown", refusal);
+  }
+
+  seal<T>(run: () => T): T {
+    return sealed((what) => void this.stop("unknown", `code outside of an effect has tried to ${what}`), run);
+  }
+
+  /** Its steps are sealed, because they run in the context in which it was made. */
+  cluster(team: TeamDefinition, hooks: Partial<ClusterOwner>): MemoryCluster {
+    const owner: ClusterOwner = {
+      surroundings: (dispatch) => this.surroundings(dispatch),
+      warn: () => undefined,
+      ask: () => this.stop("unknown", "it uses a file or the user's other conversations, which a replay does not have"),
+      ...hooks,
+    };
+    return this.seal(() => new MemoryCluster(team, owner));
+  }
+
+  surroundings(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnSurroundings {
+    const { models, sdk, allowance } = this.setup;
+    return {
+      sdk,
+      model: async (agent, other) => {
+        const wanted = other ?? agent.modelObject ?? agent.model;
+        // Within the seal, a model is loaded only to stream a recorded answer.
+        if (!isSealed() && wanted !== undefined) await this.mayAsk(labelOf(wanted));
+        return unsealed(() => models(agent, other as AnyModel));
+      },
+      modelCalled: ({ costUsd }) => {
+        allowance.modelCalls++;
+        allowance.spentUsd += costUsd;
+      },
+      sleep: (ms, signal) => pause(ms, undefined, { signal }),
+      journalOf: (ports) => new ReplayJournal(dispatch, ports, this),
+    };
+  }
+}
