@@ -93,6 +93,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^(?:scripts\/)?triad experiment\b/, "runs for minutes; research/experiments/test"],
   [/^(?:scripts\/)?triad top\b/, "stays on the screen until it is told to end; packages/cli/test"],
   [/^(?:scripts\/)?triad doctor\b/, "its exit code is the machine's state; packages/cli/test"],
+  [/^TRIAD_RECORD=1 npx\b/, "needs a model; packages/cli/test/replay.test.ts runs it with a simulated one"],
   [/\btriad completion\b/, "changes the shell that reads it; packages/cli/test"],
 ];
 const reasonOf = (command: string): string | undefined => NOT_RUN.find(([pattern]) => pattern.test(command))?.[1];

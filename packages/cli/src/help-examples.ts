@@ -5,6 +5,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   init: ["triad init library", "triad init library --from ../tarballs --json"],
   dev: ["triad dev team.ts", "triad dev team.ts --http 8080 --threads 4"],
   test: ["triad test", "triad test team.test.ts"],
+  replay: [
+    "triad replay next.ts --last 300",
+    "triad replay next.ts --below 0.3 --since 7d --json",
+    'triad replay next.ts --task t-1 --input "I want my money back" --fact tier=gold',
+    "triad replay --task t-1 --keep test/refund",
+  ],
   up: [
     "triad up",
     "triad up --team team.ts --workers 4 --detach",

@@ -1,5 +1,6 @@
 /** Defines the commands that show open questions, costs and errors, scores and variants, and the cluster's history. */
 import { type Command, Option } from "commander";
+import { collect } from "./values.ts";
 
 export function addReportCommands(program: Command, client: (command: Command) => Command, done: (code: number) => void): void {
   const load = () => import("./commands/reports.ts");
@@ -18,6 +19,35 @@ export function addReportCommands(program: Command, client: (command: Command) =
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await load()).runHistory(options)));
   addLearningCommands(program, client, done);
+  addReplayCommand(program, client, done);
+}
+
+function addReplayCommand(program: Command, client: (command: Command) => Command, done: (code: number) => void): void {
+  client(program.command("replay").description("run past tasks on a new version of the team, without calling its tools, and compare"))
+    .argument("[team]", "team file (default: team.ts)")
+    .option("--last <n>", "how many of the latest tasks (default: 100)")
+    .option("--since <time>", "only tasks of this last span of time, such as 7d")
+    .option("--agent <name>", "only tasks whose first or last agent this was")
+    .option("--score <name>", "only tasks with this score (default with --below: people's rating)")
+    .option("--below <number>", "only tasks whose score is below this")
+    .option("--find <text>", "only tasks that contain this text")
+    .option("--task <id>", "only this task, before and now side by side")
+    .option("--input <text>", "with --task: another message")
+    .option("--fact <name=value>", "with --task: another fact, as JSON or a text; may be repeated", collect)
+    .option("--keep <path>", "with --task: write it as a test, PATH.test.ts and PATH.json")
+    .option("--variant <name>", "use this variant (default: the one that each task had)")
+    .addOption(
+      new Option("--ask <when>", "ask a model only if its request has changed, or always (default: changed)").choices([
+        "changed",
+        "always",
+      ]),
+    )
+    .option("--allow-model <name>", "allow a model that these tasks did not use; may be repeated", collect)
+    .option("--live-reads", "really call what is `readOnly`, if the record has no answer")
+    .option("--budget <usd>", "ask no more models once this is spent (default: 5)")
+    .option("--concurrency <n>", "tasks at the same time (default: 4)")
+    .option("--show <n>", "how many of the tasks that differ are shown (default: 3)")
+    .action(async (team: string | undefined, options) => done(await (await import("./commands/replay.ts")).runReplay(team, options)));
 }
 
 function addLearningCommands(program: Command, client: (command: Command) => Command, done: (code: number) => void): void {

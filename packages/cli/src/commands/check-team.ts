@@ -93,7 +93,7 @@ async function unloadable(file: string, cause: unknown): Promise<TriadError> {
   return new TriadError(code, `${file} can't be loaded: ${why}`, undefined, { cause });
 }
 
-function resolveTriadFromHere(): void {
+export function resolveTriadFromHere(): void {
   registerHooks({
     resolve(specifier, context, next) {
       try {

@@ -1,0 +1,77 @@
+/** Checks the flags of `triad replay`. */
+import type { ReplayChanges } from "@triad/agent-worker/replay";
+import type { TaskFilter } from "@triad/client";
+import { isFactName, isId, type Json, TriadError } from "@triad/protocol/words";
+import { filterOf, type ListFlags } from "../commands/tasks-list.ts";
+import { parsePath, parseWhole } from "../values.ts";
+
+export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
+  readonly last?: string;
+  readonly task?: string;
+  readonly input?: string;
+  readonly fact?: readonly string[];
+  readonly keep?: string;
+  readonly ask?: "changed" | "always";
+  readonly liveReads?: boolean;
+  readonly allowModel?: readonly string[];
+  readonly budget?: string;
+  readonly concurrency?: string;
+  readonly show?: string;
+}
+
+export interface ReplayPlan {
+  readonly task: string | undefined;
+  readonly filter: TaskFilter;
+  readonly last: number;
+  readonly changes: ReplayChanges;
+  readonly budgetUsd: number;
+  readonly concurrency: number;
+  readonly show: number;
+}
+
+const SELECTING = ["last", "agent", "score", "below", "since", "find"] as const;
+const OF_ONE_TASK = ["input", "fact", "keep"] as const;
+
+const usage = (problem: string): TriadError => new TriadError("TRIAD_USAGE", `replay: ${problem}`);
+
+/** @throws TriadError TRIAD_USAGE */
+export function planOf(flags: ReplayFlags): ReplayPlan {
+  const { variant, ...selection } = flags;
+  const { task, input, fact, keep, budget = "5" } = flags;
+  const [misplaced] = (task === undefined ? OF_ONE_TASK : SELECTING).filter((name) => flags[name] !== undefined);
+  if (misplaced !== undefined) throw usage(`--${misplaced} ${task === undefined ? "needs --task" : "can't be combined with --task"}`);
+  if (task !== undefined && !isId(task)) throw usage("--task must be the id of a task");
+  if (keep !== undefined && (input ?? fact ?? variant) !== undefined) throw usage("--keep keeps the task as it was; change it in the test");
+  if (keep !== undefined && !parsePath(keep).ok) throw usage("--keep must be a path such as test/refund");
+  if (!/^\d{1,6}(?:\.\d{1,6})?$/.test(budget)) throw usage("--budget must be a number of US dollars, such as 5 or 0.50");
+  return {
+    task,
+    filter: filterOf({ ...selection, status: ["completed", "failed"] }),
+    last: whole("last", flags.last ?? "100", 1, 10_000),
+    changes: {
+      ...(input === undefined ? {} : { input }),
+      ...(fact === undefined ? {} : { facts: Object.fromEntries(fact.map(factOf)) }),
+      ...(variant === undefined ? {} : { variant }),
+    },
+    // To keep a task, no model is needed.
+    budgetUsd: keep === undefined ? Number(budget) : 0,
+    concurrency: whole("concurrency", flags.concurrency ?? "4", 1, 64),
+    show: whole("show", flags.show ?? "3", 0, 10_000),
+  };
+}
+
+function whole(flag: string, word: string, min: number, max: number): number {
+  const parsed = parseWhole(word, min, max);
+  if (!parsed.ok) throw usage(`--${flag} ${parsed.problem}`);
+  return parsed.value;
+}
+
+function factOf(word: string): readonly [string, Json] {
+  const [, name = "", text = ""] = /^([^=]*)=(.*)$/s.exec(word) ?? [];
+  if (!isFactName(name)) throw usage("--fact must be NAME=VALUE, such as tier=gold or items=3");
+  try {
+    return [name, JSON.parse(text) as Json];
+  } catch {
+    return [name, text]; // What is no JSON is a text.
+  }
+}
