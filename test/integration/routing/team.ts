@@ -29,7 +29,8 @@ const model = new MockLanguageModelV4({
 const step: AgentConfig["step"] = async (turn) => {
   if (!turn.input.startsWith("find ")) return turn.finish({ output: "ok" });
   const found = await turn.recall(turn.input.slice(5));
-  return turn.finish({ output: found.find(({ event }) => event.task !== turn.task)?.event.text });
+  // The embedding model gets the speakers' names too, and takes all that `money` says for its subject.
+  return turn.finish({ output: found.find(({ event }) => event.task !== turn.task && event.type === "opened")?.event.text });
 };
 
 export default defineTeam({
