@@ -56,7 +56,7 @@ try {
   const client = await TriadClient.connect({ url: await urlOf(dev.stdout) });
   dev.stdout.resume();
   const { pid = 0 } = dev;
-  console.log(describeMachine());
+  console.log(JSON.stringify(describeMachine()));
   await (await client.submit({ input: "Look.", files: [await client.files.upload("warm", "warm")] })).result();
   for (let i = 0; i < UPLOADS; i++) console.log(`an upload of 100 MB raises the memory by ${(await upload(client, pid)).toFixed(0)} MiB`);
   const times = await chat(client, pid, Math.max(...RANGES) + RANGE);

@@ -32,12 +32,20 @@ function decide({ prompt, tools = [] }: Request): Answer {
   return { text: `I see ${files.map(({ type, bytes }) => `${type} ${markOf(bytes)}`).join(", ") || "nothing"}.` };
 }
 
+const usage = { inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 0, text: 0, reasoning: 0 } };
+
 const model = new MockLanguageModelV4({
   provider: "simulated",
   modelId: "parcels",
+  // Asked for the summary of a long conversation.
+  doGenerate: async () => ({
+    content: [{ type: "text", text: "Photos." }],
+    finishReason: { unified: "stop", raw: undefined },
+    usage,
+    warnings: [],
+  }),
   async doStream(request) {
     const answer = decide(request);
-    const usage = { inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 0, text: 0, reasoning: 0 } };
     const parts =
       "tool" in answer
         ? [{ type: "tool-call", toolCallId: crypto.randomUUID(), toolName: answer.tool, input: JSON.stringify(answer.input) } as const]

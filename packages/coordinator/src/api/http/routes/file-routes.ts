@@ -38,6 +38,14 @@ function checkUpload({ headers }: FastifyRequest): void {
     throw new TriadError("TRIAD_UNSUPPORTED_MEDIA_TYPE", "Send the file's bytes as the body, such as with `curl --data-binary @FILE`.");
 }
 
+/** The garbage collector would let 64 MiB of pieces gather. A store is done with a piece when it asks for the next. */
+async function* freedAfterUse(pieces: AsyncIterable<Uint8Array<ArrayBuffer>>): AsyncGenerator<Uint8Array> {
+  for await (const piece of pieces) {
+    yield piece;
+    if (piece.byteLength === piece.buffer.byteLength) piece.buffer.transfer(0);
+  }
+}
+
 export function registerFileRoutes(server: FastifyInstance, files: FileApi | undefined, reads: ReadApi): void {
   server.register(async (scope) => {
     scope.removeAllContentTypeParsers();
@@ -59,7 +67,7 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
         const { raw, query, caller } = request;
         allowSlowBody(raw);
         // After a refusal, the connection must stay open for the answer.
-        const bytes = raw.iterator({ destroyOnReturn: false });
+        const bytes = freedAfterUse(raw.iterator({ destroyOnReturn: false }));
         return reply.code(201).send(await needed(files).add({ space: caller.space || (query.space ?? ""), name: query.name ?? "", bytes }));
       },
     });
