@@ -7,6 +7,15 @@ import type { ObjectStore } from "./object-store.ts";
 const PART_BYTES = 5 * 1024 * 1024;
 const REQUEST_MS = 600_000;
 
+/** Node copies a body of bytes, twice if it may be redirected. It sends a stream as it is. */
+const fetchInPlace: typeof fetch = (url, init) => {
+  const bytes = init?.body;
+  if (!(bytes instanceof Uint8Array)) return fetch(url, init);
+  const headers = new Headers(init?.headers);
+  headers.set("content-length", String(bytes.length));
+  return fetch(url, { ...init, headers, body: ReadableStream.from([bytes]), duplex: "half", redirect: "error" });
+};
+
 /** @param address `s3://BUCKET` or `s3://BUCKET/FOLDER` @throws TriadError TRIAD_CONFIG_INVALID */
 export function bucketStore(address: string, env: Readonly<Record<string, string | undefined>>): ObjectStore {
   const [, bucket, folder = ""] = /^s3:\/\/([a-z0-9][a-z0-9.-]+)(?:\/([\w./-]*?)\/?)?$/.exec(address) ?? [];
@@ -16,7 +25,14 @@ export function bucketStore(address: string, env: Readonly<Record<string, string
     throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_FILES names a bucket; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
   const region = AWS_REGION || "us-east-1";
   const server = (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || `https://s3.${region}.amazonaws.com`).replace(/\/+$/, "");
-  const s3 = new S3mini({ accessKeyId, secretAccessKey, region, endpoint: `${server}/${bucket}`, requestAbortTimeout: REQUEST_MS });
+  const s3 = new S3mini({
+    accessKeyId,
+    secretAccessKey,
+    region,
+    endpoint: `${server}/${bucket}`,
+    requestAbortTimeout: REQUEST_MS,
+    fetch: fetchInPlace,
+  });
   const keyOf = (object: string): string => (folder === "" ? object : `${folder}/${object}`);
   return {
     put: (object, bytes) => put(s3, keyOf(object), bytes),
