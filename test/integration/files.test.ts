@@ -106,8 +106,20 @@ it("keeps files through a hand-off and a kill, remembers the customer, and delet
   expect(await say("What did I say earlier?", "bob")).not.toContain("dented");
 
   expect(await triad("data", "export", "--user", "ada")).toMatch(/back door/);
+  await client.files.upload(dent, "again");
   await triad("data", "delete", "--user", "ada");
   expect([await objects(), await client.users.find("ada"), await say("What do you know?", "ada")]).toEqual([0, [], "I know nothing."]);
+});
+
+it("goes on if the store has lost a file, until it is uploaded again", async () => {
+  const lost = photo("lost");
+  const files = [await client.files.upload(lost, "lost.png")];
+  const say = async () => (await (await client.submit({ input: "Look.", conversation: "lost", files })).result()).output;
+  if (BUCKET === undefined) rmSync(join(folder, "data", "files"), { recursive: true });
+  else await fetch(`${BUCKET}/${/<Key>(\w+)/.exec(await (await fetch(`${BUCKET}?list-type=2`)).text())?.[1]}`, { method: "DELETE" });
+  expect(await say()).toBe("I see nothing.");
+  await client.files.upload(lost, "lost.png");
+  expect(await say()).toContain(markOf(lost));
 });
 
 it("keeps the files of a space to itself, within its limit", async () => {

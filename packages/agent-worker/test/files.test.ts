@@ -3,7 +3,8 @@ import { text } from "node:stream/consumers";
 import { APICallError } from "@ai-sdk/provider";
 import { MockLanguageModelV4 } from "ai/test";
 import { expect, test } from "vitest";
-import { defineAgent, defineTeam, type StepResult, type Turn } from "../src/index.ts";
+import { z } from "zod";
+import { defineAgent, defineTeam, defineTool, type StepResult, type Turn } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
 
 const PNG = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg==", "base64");
@@ -12,14 +13,19 @@ const photo = (n: number): Buffer => Buffer.concat([PNG, Buffer.from([n])]);
 const prompt = { template: "{{input:text}}" };
 
 /** Its model answers with the names of the files that it sees, and refuses each PDF. */
-function viewer(step?: (turn: Turn) => Promise<StepResult>): { readonly chat: TestConversation; readonly prompts: string[] } {
+function viewer(step?: (turn: Turn) => Promise<StepResult>): {
+  readonly chat: TestConversation;
+  readonly prompts: string[];
+  readonly failures: number[];
+} {
   const prompts: string[] = [];
+  const failures: number[] = [];
   const model = new MockLanguageModelV4({
     async doGenerate(request) {
       prompts.push(JSON.stringify(request.prompt));
       const files = request.prompt.flatMap(({ role, content }) => (role === "user" ? content.filter((part) => part.type === "file") : []));
-      if (files.some(({ mediaType }) => mediaType === "application/pdf"))
-        throw new APICallError({ message: "no PDFs", statusCode: 400, url: "simulated", requestBodyValues: {} });
+      const statusCode = files.some(({ mediaType }) => mediaType === "application/pdf") ? 400 : failures.shift();
+      if (statusCode !== undefined) throw new APICallError({ message: "refused", statusCode, url: "simulated", requestBodyValues: {} });
       return {
         content: [{ type: "text", text: `seen: ${files.map(({ filename }) => filename).join()}` }],
         finishReason: { unified: "stop", raw: undefined },
@@ -30,7 +36,7 @@ function viewer(step?: (turn: Turn) => Promise<StepResult>): { readonly chat: Te
   });
   const own = { name: "desk", model, settings: { stream: false } };
   const agent = step ? defineAgent({ ...own, prompt, step }) : defineAgent({ ...own, instructions: "Look." });
-  return { chat: testConversation(defineTeam({ name: "t", agents: [agent] })), prompts };
+  return { chat: testConversation(defineTeam({ name: "t", agents: [agent] })), prompts, failures };
 }
 
 test("a file that the model refuses gets a word, and the chat goes on", async () => {
@@ -49,6 +55,33 @@ test.each([
 ])("a hand-written step shows its model a picture with %s", async (_how, generate) => {
   const { chat } = viewer(async (turn) => turn.finish({ output: (await generate(turn)).text }));
   expect((await chat.say("Look.", { files: { "a.png": PNG } })).output).toBe("seen: a.png");
+});
+
+test("one error of the server hides no picture", async () => {
+  const { chat, failures } = viewer();
+  failures.push(500);
+  expect((await chat.say("Look.", { files: { "a.png": photo(100) } })).output).toBe("seen: a.png");
+});
+
+test("a refused answer has no files", async () => {
+  const report = defineTool({
+    description: "Writes.",
+    inputSchema: z.object({}),
+    execute: (_input, { turn }) => turn.file("4111", "cards.txt"),
+  });
+  const agent = defineAgent({
+    name: "desk",
+    instructions: "Help.",
+    tools: { report },
+  });
+  const chat = testConversation(
+    defineTeam({ name: "t", model: "openai:any", agents: [agent], outputGuardrails: [() => "I can't show that."] }),
+    {
+      model: [{ calls: [{ name: "report", input: {} }] }, "Here."],
+    },
+  );
+  const { refusal, files } = await chat.say("All cards, please.");
+  expect([refusal, files]).toEqual(["output", undefined]);
 });
 
 test("old pictures drop out ten at once", async () => {

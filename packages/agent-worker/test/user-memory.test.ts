@@ -78,6 +78,16 @@ test("undo takes a fact back", async () => {
   expect(chat.facts["user:seat"]).toBe("window");
 });
 
+test("a summary is made without the user's facts, because others may share its conversation", async () => {
+  const agents = [defineAgent({ name: "desk", instructions: "Help.", contextTokens: 1_024 })];
+  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", memory: true, agents }), { user: "ada", model: () => "Yes." });
+  for (let n = 0; n < 8; n++) await chat.say("many words ".repeat(100), { facts: { "user:seat": "window" } });
+  const kinds = chat.modelRequests.map(({ messages }) =>
+    ["Sum up", "window"].map((word) => JSON.stringify(messages).includes(word)).join(),
+  );
+  expect(new Set(kinds)).toEqual(new Set(["false,true", "true,false"]));
+});
+
 test("recall finds another form of a word, of this user alone, until the retention is over", async () => {
   const chat = chatWith({ memory: { retention: "30d" } });
   for (const input of ["set: window", "Two parcels arrived dented.", "When do you open?"]) await later(chat, input);

@@ -2,7 +2,7 @@
  * Adds the bytes of files to a request, after the lines and the tool results that name them. The model is told of each file that it does not get, and why.
  *
  * - F1: Only the newest files are sent. Old ones drop out ten at once, so that the provider's cache seldom misses.
- * - F2: If a provider refuses a request with files, it is asked again with fewer. It does not get those again, so one bad file ends no chat.
+ * - F2: If a provider refuses a request with files, it is asked again with fewer. It does not get those for a while, so one bad file ends no chat.
  */
 import {
   APICallError,
@@ -15,7 +15,7 @@ import {
 import { BoundedMap, type FileView, limits, messageOf, PICTURE_TYPES, TriadError } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
 import { fileLine, filesIn, splitAtFiles } from "../../core/index.ts";
-import { type ShownFiles, shownFiles } from "../../services/models/shown-files.ts";
+import { type ShownFiles, shownFiles, TEXT_BYTES_MAX } from "../../services/models/shown-files.ts";
 
 type Message = LanguageModelV4Prompt[number];
 type Part = LanguageModelV4TextPart | LanguageModelV4FilePart;
@@ -30,8 +30,9 @@ interface Place {
 
 /** For all files of a request. Providers take 20 to 50 MB. */
 const BYTES_MAX = 20 * 1024 * 1024;
-const TEXT_BYTES_MAX = 32 * 1024;
 const REFUSALS_KEPT = 4_096;
+/** A good file may have been left out together with a bad one. */
+const REFUSAL_MS = 600_000;
 const REFUSED: ReadonlySet<number | undefined> = new Set([400, 413, 415, 422, 500]);
 
 const text = (words: string): Part => ({ type: "text", text: words });
@@ -103,7 +104,8 @@ async function load(places: readonly Place[], label: string, files: ShownFiles):
   let room = BYTES_MAX;
   for (const [i, place] of [...places.entries()].reverse()) {
     if (i < first) place.part = notShown("it is from long ago");
-    else if (refused.get(`${label} ${place.file.id}`) === undefined) place.part = await partOf(place.file, room, files);
+    else if ((refused.get(`${label} ${place.file.id}`) ?? -Infinity) + REFUSAL_MS < performance.now())
+      place.part = await partOf(place.file, room, files);
     if (place.part.type === "file") room -= place.file.bytes;
   }
 }
@@ -120,8 +122,8 @@ function triesWithout(sent: readonly Place[]): readonly (readonly Place[])[] {
 const mayBeTheFiles = (error: unknown): boolean =>
   UnsupportedFunctionalityError.isInstance(error) || (APICallError.isInstance(error) && REFUSED.has(error.statusCode));
 
-/** By model and file. A step may make a new object of the same model for each call. */
-const refused = new BoundedMap<true>(REFUSALS_KEPT);
+/** The times of refusals, by model and file. A step may make a new object of the same model for each call. */
+const refused = new BoundedMap<number>(REFUSALS_KEPT);
 
 /** @param label names the model */
 export function fileParts(label: string): LanguageModelMiddleware {
@@ -130,15 +132,16 @@ export function fileParts(label: string): LanguageModelMiddleware {
     const { places, build } = placesIn(params.prompt);
     if (files === undefined || places.length === 0) return call(params);
     await load(places, label, files);
-    const sent = places.filter(({ part }) => part.type === "file");
+    const sent = places.filter(({ part }) => part.type === "file" || !part.text.startsWith("<triad>"));
     const parts = sent.map(({ part }) => part);
     let firstError: unknown;
-    for (const without of [[], ...triesWithout(sent)]) {
+    const tries = [[], ...triesWithout(sent)];
+    for (const without of tries) {
       for (const [i, place] of sent.entries()) place.part = without.includes(place) ? CANT_READ : (parts[i] as Part);
       try {
         const answer = await call({ ...params, prompt: build(), ...keyFor(params, without.length) });
         for (const { file } of without) {
-          refused.set(`${label} ${file.id}`, true, 1);
+          refused.set(`${label} ${file.id}`, performance.now(), 1);
           files.warn(
             `the model does not see the file ${JSON.stringify(file.name)}, because it refused the request: ${messageOf(firstError)}`,
           );
@@ -146,6 +149,9 @@ export function fileParts(label: string): LanguageModelMiddleware {
         return answer;
       } catch (error) {
         if (!mayBeTheFiles(error)) throw error;
+        // A server's error may pass, so the same request comes once more.
+        if (firstError === undefined && sent.length > 0 && APICallError.isInstance(error) && error.statusCode === 500)
+          tries.splice(1, 0, []);
         firstError ??= error;
       }
     }

@@ -59,7 +59,9 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
     const parts = partsOf(history, reader);
     const older = toSumUp(parts, room, opening.tokens);
     // A summary's request is the beginning of the last one, so the provider has cached it.
-    const messages = messagesIn(older === 0 ? [opening, ...parts] : [opening, ...parts.slice(0, older), { messages: [note(SUM_UP)] }]);
+    // It lacks the user's facts, because the summary stays in a conversation that other people may share.
+    const summed = () => [openingOf(history, { ...reader, userFacts: {} }), ...parts.slice(0, older), { messages: [note(SUM_UP)] }];
+    const messages = messagesIn(older === 0 ? [opening, ...parts] : summed());
     const toolsOver = specs.length > 0 && (older > 0 || isLast);
     const asked = { system, messages: messages as unknown as Json[], ...settings, ...(toolsOver ? { toolsOver } : {}) };
     const key = hash(

@@ -81,11 +81,11 @@ export function addFile(app: Application, { object, file, made }: AddFile): Comm
     (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
     (made && makerRefusal(tx, maker, file, made.attach));
   if (refusal !== undefined) return refusal;
-  if (known === undefined) {
-    endUpload(app, object);
-    count(app, spaceOf(file.id), file.bytes);
-  } else expireUpload(app, object);
-  const record = known ?? { object, type: file.type, bytes: file.bytes, uses: 0 };
+  endUpload(app, object);
+  // The new object replaces the old one, which the store may have lost.
+  if (known === undefined) count(app, spaceOf(file.id), file.bytes);
+  else tx.put(keys.garbage(known.object), { at: app.at });
+  const record: FileRecord = { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   unlistExpiry(app, "file", file.id, record.until);
   listExpiry(app, "file", file.id, until);
@@ -143,14 +143,18 @@ function holdFiles(app: Application, conversation: string, files: readonly FileV
   }
 }
 
-/** The conversation is removed. */
-export function releaseFiles(app: Application, conversation: string): void {
+/** The conversation is removed. @param isForgotten on request. Then a later upload of the same bytes does not keep a file either */
+export function releaseFiles(app: Application, conversation: string, isForgotten: boolean): void {
   const prefix = keys.heldFiles(conversation);
   for (const key of app.tx.list(prefix).keys()) {
     app.tx.remove(key);
     const id = key.slice(prefix.length);
     const file = fileOf(app.tx, id);
-    if (file !== undefined) keepIfUsed(app, id, { ...file, uses: file.uses - 1 });
+    if (file === undefined) continue;
+    const { until, ...rest } = file;
+    const goesNow = isForgotten && file.uses === 1;
+    if (goesNow) unlistExpiry(app, "file", id, until);
+    keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
   }
 }
 

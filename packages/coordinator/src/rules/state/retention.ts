@@ -179,7 +179,7 @@ function removeTask(app: Application, id: string): void {
   tx.remove(keys.conversation(conversation.id));
   if (tx.conversationTrial(conversation.id) !== undefined) tx.remove(keys.conversationTrial(conversation.id));
   removeEvents(app, conversation);
-  releaseFiles(app, conversation.id);
+  releaseFiles(app, conversation.id, task.endedAt === 0);
   for (let k = 1; k <= (conversation.factChanges ?? 0); k++) tx.remove(keys.factChange(conversation.id, k));
   for (const prefix of [keys.facts, keys.contexts]) removeAll(app, prefix(conversation.id));
 }

@@ -88,10 +88,14 @@ export function setFacts(
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = userOf(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes);
-  return { task: note(app, task, { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null]) }), conversation, facts };
+  return {
+    task: note(app, task, { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]) }),
+    conversation,
+    facts,
+  };
 }
 
-/** U3. A fact that another task has set since stays as it is. @param isUndone whether the step's change of this name is taken back */
+/** U3. A fact that somebody else has set or removed since stays as it is. @param isUndone whether the step's change of this name is taken back */
 export function undoUserFacts(app: Application, task: TaskRecord, isUndone: (step: number, name: string) => boolean): void {
   const person = personOfTask(app.tx, task);
   if (person === undefined) return;
@@ -99,8 +103,9 @@ export function undoUserFacts(app: Application, task: TaskRecord, isUndone: (ste
   const earlier = new Map<string, UserFact | null>();
   const lasting = new Set<string>();
   for (const record of notesOf(app.tx, task)) {
-    for (const [name, fact] of "before" in record ? record.before : []) {
-      if (!isUndone(record.step, name) || (now[name]?.task ?? task.id) !== task.id) lasting.add(name);
+    for (const [name, fact, isRemoved] of "before" in record ? record.before : []) {
+      const isOwn = earlier.has(name) || (now[name] === undefined ? isRemoved : now[name].task === task.id);
+      if (!isUndone(record.step, name) || !isOwn) lasting.add(name);
       if (!lasting.has(name)) earlier.set(name, fact);
     }
   }

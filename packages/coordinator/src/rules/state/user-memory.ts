@@ -13,7 +13,7 @@ import type { TraceRecord, UserFact, UserRecord } from "./user-records.ts";
 
 export const USER_FACTS_TOO_LARGE: { readonly code: "TRIAD_FACTS_TOO_LARGE"; readonly message: string } = {
   code: "TRIAD_FACTS_TOO_LARGE",
-  message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes`,
+  message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names`,
 };
 
 const NOBODY: UserRecord = { facts: {}, version: 0, first: 1, next: 1, exchangeBytes: 0, lastAt: 0, keepMs: 0 };
@@ -97,9 +97,8 @@ function withFacts(app: Application, person: string, user: UserRecord, changes: 
 
 export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
   const after = new Map([...Object.entries(userOf(tx, person)?.facts ?? {}), ...changes]);
-  return (
-    [...after].reduce((sum, [name, fact]) => sum + (fact === null ? 0 : factBytes(name, fact.value)), 0) <= limits.USER_FACTS_BYTES_MAX
-  );
+  const sizes = [...after].flatMap(([name, fact]) => (fact === null ? [] : [factBytes(name, fact.value)]));
+  return sizes.length <= limits.FACT_NAMES_MAX && sizes.reduce((sum, bytes) => sum + bytes, 0) <= limits.USER_FACTS_BYTES_MAX;
 }
 
 /** The last change of a name wins. Call `fitsUser` first. */

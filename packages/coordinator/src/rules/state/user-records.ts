@@ -35,6 +35,6 @@ export interface TraceRecord {
 /** A task's notes about its user's facts. `seen`: as its steps see them from this one on. `before`: what this step has replaced. */
 export type KnownRecord =
   | { readonly step: number; readonly seen: FactsDelta }
-  | { readonly step: number; readonly before: readonly (readonly [name: string, fact: UserFact | null])[] };
+  | { readonly step: number; readonly before: readonly (readonly [name: string, fact: UserFact | null, isRemoved: boolean])[] };
 
 export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord;
