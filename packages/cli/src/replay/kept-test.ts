@@ -25,7 +25,9 @@ export function keep(given: string, teamFile: string, past: Recording, before: R
 
 function testOf(name: string, team: string, { status, output, actions }: ReplaySide): string {
   const source = (value: unknown): string => JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
-  const beside = (ending: string): string => `new URL(${source(`./${encodeURIComponent(name)}${ending}`)}, import.meta.url)`;
+  // In two parts, because bundlers for tests replace the whole name even in a text.
+  const meta = "import.meta";
+  const beside = (ending: string): string => `new URL(${source(`./${encodeURIComponent(name)}${ending}`)}, ${meta}.url)`;
   return `import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordedAnswers, replayTask } from "triad/testing";
