@@ -15,7 +15,7 @@ const USAGE = `Usage: scripts/test [PART]…
 
 Runs the set-up, then all parts below, or only the named ones. Exits with 0 if all passed, else with 1.
 
-${PARTS.map((part) => `  ${part.name.padEnd(12)}${part.does}`).join("\n")}
+${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
   --help      this text
 `;
