@@ -7,11 +7,11 @@ import type { AnyTool } from "./turn.ts";
 
 const { USER_FACT_PREFIX: PREFIX, USER_FACTS_BYTES_MAX: BYTES_MAX } = limits;
 
-const bytesOf = (facts: Readonly<Record<string, Json>>): number =>
-  Object.entries(facts).reduce(
-    (sum, [name, value]) => sum + (name.startsWith(PREFIX) ? utf8Length(name) + canonicalLength(value as never) : 0),
-    0,
-  );
+function hasRoom(facts: Readonly<Record<string, Json>>): boolean {
+  const own = Object.entries(facts).filter(([name]) => name.startsWith(PREFIX));
+  const bytes = own.reduce((sum, [name, value]) => sum + utf8Length(name) + canonicalLength(value as never), 0);
+  return own.length <= limits.FACT_NAMES_MAX && bytes <= BYTES_MAX;
+}
 
 /** Lets a model set a fact of the task's user. Each later conversation of that user begins with it. */
 export const remember: AnyTool = defineTool({
@@ -27,7 +27,7 @@ export const remember: AnyTool = defineTool({
       delete facts[fact];
       return "Forgotten.";
     }
-    if (bytesOf({ ...facts, [fact]: value }) > BYTES_MAX) throw new Error("There is no room for more. Forget something first.");
+    if (!hasRoom({ ...facts, [fact]: value })) throw new Error("There is no room for more. Forget something first.");
     facts[fact] = value;
     return "Remembered.";
   },
@@ -37,6 +37,7 @@ export const remember: AnyTool = defineTool({
 export const recall: AnyTool = defineTool({
   description: "Searches your earlier conversations with this user. Returns the messages that fit best.",
   inputSchema: z.object({ query: z.string().min(1).max(1_000).describe("Words that the messages may have") }),
+  readOnly: true,
   async execute({ query }, { turn }) {
     const found = await turn.recall(query, { of: "user" });
     return found.map(({ event: { at, by, text } }) => ({ date: new Date(at).toISOString().slice(0, 10), by, text }));

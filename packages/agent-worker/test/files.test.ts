@@ -91,6 +91,15 @@ test("old pictures drop out ten at once", async () => {
   expect(counts.slice(18)).toEqual([19, 20, 11, 12]);
 });
 
+test("a long text counts by its size, so that no request has more of them than fit into 65,536 tokens", async () => {
+  const { chat, prompts } = viewer();
+  for (let n = 1; n <= 6; n++) {
+    await chat.say("Read.", { files: { [`${n}.txt`]: `Table ${n}: ${"1,".repeat(16_000)}` } });
+    expect(prompts.at(-1)).toContain(`Table ${n}:`);
+  }
+  expect(Math.max(...prompts.map((sent) => sent.split("Table ").length - 1))).toBeLessThanOrEqual(4);
+});
+
 test("a called agent reads the caller's file, and another conversation can't", async () => {
   const desk = async (turn: Turn) => {
     const { output } = await turn.call("reader", { input: turn.files[0]?.id ?? "" });

@@ -1,7 +1,7 @@
 /** What a team remembers of its users, together with approvals, undo and called agents. */
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { type AnyTeamConfig, defineAgent, defineTeam, defineTool, type StepResult, type Turn } from "../src/index.ts";
+import { type AnyTeamConfig, defineAgent, defineTeam, defineTool, remember, type StepResult, type Turn } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
 
 const prompt = { template: "{{input:text}}" };
@@ -76,6 +76,17 @@ test("undo takes a fact back", async () => {
   expect(chat.facts["user:seat"]).toBe("aisle");
   await chat.cancel();
   expect(chat.facts["user:seat"]).toBe("window");
+});
+
+test("a user has at most 1,024 facts, and the tool `remember` tells its model so", async () => {
+  const agents = [defineAgent({ name: "desk", instructions: "Help.", tools: { remember } })];
+  const model = ["Yes.", { calls: [{ name: "remember", input: { name: "seat", value: "aisle" } }] }, "Sorry."];
+  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", memory: true, agents }), { user: "ada", model });
+  await chat.say("Note these.", { facts: Object.fromEntries(Array.from({ length: 1_024 }, (_, n) => [`user:${n.toString(36)}`, 1])) });
+  expect((await chat.say("And this.", { facts: { "user:seat": 1 } })).error?.code).toBe("TRIAD_FACTS_TOO_LARGE");
+  expect((await chat.say("I like the aisle.")).output).toBe("Sorry.");
+  expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain("no room");
+  expect(Object.keys(chat.facts)).toHaveLength(1_024);
 });
 
 test("a summary is made without the user's facts, because others may share its conversation", async () => {

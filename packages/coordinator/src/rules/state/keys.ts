@@ -164,6 +164,9 @@ export const keys = {
   traces: (conversation: string): string => `trace/${conversation}/`,
   /** The k-th note of a task about the facts of its user. */
   known: (task: string, k: number): string => `known/${task}/${padded(k)}`,
+  /** A task whose notes have a replaced fact of this person or conversation. */
+  holder: (source: string, task: string): string => `holder/${source}/${task}`,
+  holders: (source: string): string => `holder/${source}/`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
   conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,

@@ -3,16 +3,17 @@
  *
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All starts of a step see them as they were at its first start, whatever other conversations set meanwhile. The task keeps a copy when they have changed.
- * - U3: An undo gives them their earlier values back, like the facts of a conversation.
+ * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that were deleted meanwhile stay deleted.
  */
-import { type FactsDelta, limits, type TaskError } from "@triad/protocol";
+import { type FactsDelta, limits, spaceOf, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { withCallers } from "./callers.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
 import type { ConversationRecord, TaskRecord } from "./records.ts";
+import { listHolder } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
-import { changeUserFacts, type FactChanges, fitsUser, personOfTask, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
+import { changeUserFacts, type FactChanges, fitsUser, personOf, personOfTask, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
 import type { KnownRecord, UserFact } from "./user-records.ts";
 
 function note({ tx }: Application, task: TaskRecord, record: KnownRecord, version: number = task.known?.version ?? 0): TaskRecord {
@@ -26,8 +27,10 @@ function* notesOf(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRe
   for (let k = known?.count ?? 0; k > 0; k--) yield tx.get(keys.known(id, k)) as KnownRecord;
 }
 
-export function removeNotes({ tx }: Application, { id, known }: TaskRecord): void {
-  for (let k = known?.count ?? 0; k > 0; k--) tx.remove(keys.known(id, k));
+export function removeNotes(app: Application, task: TaskRecord): void {
+  const { id, known, user = "" } = task;
+  for (const record of notesOf(app.tx, task)) listHolder(app, id, personOf(spaceOf(id), user), record, false);
+  for (let k = known?.count ?? 0; k > 0; k--) app.tx.remove(keys.known(id, k));
 }
 
 /** U2, before the first start of the task's open step. */
@@ -88,11 +91,9 @@ export function setFacts(
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = userOf(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes);
-  return {
-    task: note(app, task, { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]) }),
-    conversation,
-    facts,
-  };
+  const replaced: KnownRecord = { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]) };
+  listHolder(app, task.id, person, replaced, true);
+  return { task: note(app, task, replaced), conversation, facts };
 }
 
 /** U3. A fact that somebody else has set or removed since stays as it is. @param isUndone whether the step's change of this name is taken back */

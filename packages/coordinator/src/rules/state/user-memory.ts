@@ -8,6 +8,7 @@ import { listExpiry, unlistExpiry } from "./expiries.ts";
 import { factBytes } from "./facts.ts";
 import { keys } from "./keys.ts";
 import type { TaskRecord } from "./records.ts";
+import { forgetReplaced, hasHolders } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { TraceRecord, UserFact, UserRecord } from "./user-records.ts";
 
@@ -128,7 +129,8 @@ function forgetItems(app: Application, person: string, items: readonly TraceReco
   putUser(app, person, names.length === 0 ? user : withFacts(app, person, user, names));
 }
 
-export const hasTraces = (tx: StateReader, conversation: string): boolean => tx.first(keys.traces(conversation), 1).size > 0;
+export const hasTraces = (tx: StateReader, conversation: string): boolean =>
+  tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 
 /** Forgets the conversation's exchanges, and the facts that it has set last. */
 export function forgetTraces(app: Application, conversation: string): void {
@@ -139,14 +141,17 @@ export function forgetTraces(app: Application, conversation: string): void {
     items.get(person)?.push(item);
   }
   for (const [person, own] of items) forgetItems(app, person, own);
+  forgetReplaced(app, { conversation });
 }
 
 export function forgetUser(app: Application, { space, user: name }: ForgetUser): CommandResult {
   const person = personOf(space, name);
-  const user = userOf(app.tx, person);
-  if (user === undefined) return { outcome: "duplicate" };
+  const user = userOf(app.tx, person) ?? NOBODY;
+  if (user === NOBODY && !hasHolders(app.tx, { person })) return { outcome: "duplicate" };
+  if (app.rehearsal) return ok;
   const numbers = Array.from({ length: user.next - user.first }, (_, i) => user.first + i);
-  if (!app.rehearsal) forgetItems(app, person, [...numbers, ...Object.keys(user.facts)]);
+  forgetItems(app, person, [...numbers, ...Object.keys(user.facts)]);
+  forgetReplaced(app, { person });
   return ok;
 }
 

@@ -37,4 +37,10 @@ export type KnownRecord =
   | { readonly step: number; readonly seen: FactsDelta }
   | { readonly step: number; readonly before: readonly (readonly [name: string, fact: UserFact | null, isRemoved: boolean])[] };
 
-export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord;
+/** A task that keeps replaced facts of this person. */
+export interface HolderRecord {
+  readonly task: string;
+  readonly person: string;
+}
+
+export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord | HolderRecord;
