@@ -1,5 +1,5 @@
 /** Reads `.env` for `triad dev`. The file holds the team's variables, such as the keys of models. It never changes how Triad itself runs. */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { messageOf } from "@triad/protocol/words";
 import { utf8Of } from "./run/text-bytes.ts";
@@ -7,6 +7,12 @@ import { utf8Of } from "./run/text-bytes.ts";
 /** Settings of Triad and of Node. A project's `.env` often has those of production, which a trial must not use. */
 const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
 const NAME = /^[A-Za-z_][\w.-]*$/;
+
+/** What a command that does not read the file tells the user about it. */
+export function unreadEnvFile(file: string): readonly string[] {
+  const isThere = existsSync(file) && statSync(file).isFile();
+  return isThere ? [`${file} is not read, because only \`triad dev\` reads it; set its variables in the environment`] : [];
+}
 
 /**
  * Adds the file's variables to `env`, and returns what to tell the user. That never includes a value. A file that can't be read is reported and left out,

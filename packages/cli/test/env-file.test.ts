@@ -1,9 +1,10 @@
-/** Tests how `.env` is read. dev.test.ts checks that the variables reach an agent. */
+/** Tests how `.env` is read, and what commands say about settings that they ignore. dev.test.ts checks that the variables reach an agent. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { loadEnvFile } from "../src/env-file.ts";
+import { unheldLevel } from "../src/commands/dev.ts";
+import { loadEnvFile, unreadEnvFile } from "../src/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
 const file = join(folder, ".env");
@@ -45,4 +46,18 @@ it("says what it can't read, without the values", () => {
 
 it("says nothing if there is no such file, or a folder of that name", () => {
   expect([loadEnvFile(join(folder, "none"), {}), loadEnvFile(folder, {})]).toEqual([[], []]);
+});
+
+it("says that another command does not read the file", () => {
+  writeFileSync(file, "A=1\n");
+  expect([file, folder, join(folder, "none")].map(unreadEnvFile)).toEqual([[expect.stringContaining("is not read")], [], []]);
+});
+
+it.each([
+  [{ TRIAD_HOLD_LEVEL: "1" }, {}, ["TRIAD_HOLD_LEVEL is ignored"]],
+  [{}, { holdLevel: true }, ["holdLevel is ignored"]],
+  [{ TRIAD_HOLD_LEVEL: "0" }, { holdLevel: true }, []],
+  [{}, {}, []],
+])("triad dev says whether it ignores a held level: %j, %j", (env, config, said) => {
+  expect(unheldLevel({ env, file: config }).map((line) => line.split(":")[0])).toEqual(said);
 });

@@ -10,6 +10,7 @@ import { COORDINATORS_DEFAULT, HTTP_DEFAULT, preflight, refuseRunning, type UpSe
 import { stopCluster } from "../cluster/stop-cluster.ts";
 import { takeUpLock } from "../cluster/up-lock.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
+import { unreadEnvFile } from "../env-file.ts";
 import { EXIT, errorLine, exitCodeOf } from "../exit-code.ts";
 import { shownNatsUrl } from "../nats/nats-probe.ts";
 import { data, json, note } from "../output.ts";
@@ -48,6 +49,7 @@ async function assertHoldable(files: ClusterFiles): Promise<void> {
 
 export async function runUp(flags: UpFlags): Promise<number> {
   const { files, token, grown, ...wanted } = await settingsOf(flags);
+  for (const line of unreadEnvFile(".env")) note(line);
   if (wanted.holdLevel) await assertHoldable(files);
   const { kept, ...checked } = await preflight({ ...wanted, token }, files);
   let { plan } = checked;
