@@ -78,6 +78,11 @@ export function requestSuite(house: House): void {
     expect((await own.client.callTool(own.call)).structuredContent).toMatchObject({ notice: expect.stringContaining("not undone") });
   });
 
+  it("names its user in a header", async () => {
+    const call = { name: "ask", arguments: { message: "Hi", agent: "witness" } };
+    expect(await (await post(house, "tools/call", call, { "triad-user": "Zo%C3%AB" })).text()).toContain("Zoë");
+  });
+
   it("finds no place to sign in, if people can't", async () => {
     expect((await fetch(`${house.url}/.well-known/oauth-protected-resource/mcp`)).status).toBe(404);
   });
@@ -122,7 +127,7 @@ export function strictSuite(house: House): void {
     );
     expect(await discoverOAuthProtectedResourceMetadata(resource)).toMatchObject({ resource, authorization_servers: [signIn.issuer] });
     const tokenFor = async (aud: string): Promise<string> =>
-      new SignJWT({ iss: signIn.issuer, aud, sub: "7", azp: "connector", roles: ["submit", "read"] })
+      new SignJWT({ iss: signIn.issuer, aud, sub: "7", azp: aud === "triad" ? aud : "connector", roles: ["submit", "read"] })
         .setExpirationTime("1h")
         .setProtectedHeader({ alg: "ES256" })
         .sign((await signing).privateKey);
@@ -131,7 +136,8 @@ export function strictSuite(house: House): void {
       await post(house, "tools/list", {}, { accept }, own),
       await house.fetchWith(own)(`${house.url}/v1/tasks`),
       await post(house, "tools/list", {}, { accept, "x-forwarded-host": "other.example", "x-forwarded-proto": "https" }, foreign),
+      await post(house, "tools/list", {}, { accept }, await tokenFor("triad")),
     ];
-    expect(answers.map(({ status }) => status)).toEqual([200, 401, 401]);
+    expect(answers.map(({ status }) => status)).toEqual([200, 401, 401, 401]);
   });
 }

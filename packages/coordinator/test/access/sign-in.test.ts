@@ -72,6 +72,16 @@ describe("a token for the MCP server", () => {
     const caller = signIn(options).people.callerOf(await token({ aud, azp: "connector" }), at);
     expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" });
   });
+
+  it.each([
+    ["triad", false, [local], true],
+    ["triad", true, [local], false],
+    ["triad", true, undefined, true],
+    [local, true, [local], true],
+  ])("that the dashboard got for %s, if strict is %s, at %j: %s", async (aud, mcpStrict, at, isValid) => {
+    const caller = signIn({ mcpStrict }).people.callerOf(await token({ aud, azp: "triad" }), at);
+    expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" });
+  });
 });
 
 describe("a person's token", () => {

@@ -4,7 +4,8 @@
  * I1: The provider is asked only for its addresses and its keys. While it does not answer, the known keys stay in use, so that whoever has signed in can go on.
  * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is refused. Otherwise a forgotten claim would show all spaces.
  * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that other applications get, and those must not act as their users.
- * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only there.
+ * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only there. A strict server takes no other token, as the
+ *   specification of MCP demands.
  */
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
 import { createRemoteJWKSet, errors, type JWTPayload, type JWTVerifyGetKey, jwtVerify } from "jose";
@@ -23,6 +24,8 @@ export interface SignInOptions {
   readonly spaceClaim?: string;
   /** The address of the MCP server as its clients know it. If absent, only its addresses on loopback count. */
   readonly mcpUrl?: string;
+  /** The MCP server refuses tokens that are only meant for `clientId`. */
+  readonly mcpStrict?: boolean | undefined;
 }
 
 /** Clocks of the provider and of this machine may differ by this much. */
@@ -92,9 +95,9 @@ export class SignIn {
       this.keysReadAt = now;
       void keys.reload().catch((error: unknown) => this.warn(`the keys of ${this.options.issuer} can't be read: ${reasonOf(error)}`)); // Follows I1.
     }
-    const { issuer, clientId, mcpUrl } = this.options;
+    const { issuer, clientId, mcpUrl, mcpStrict } = this.options;
     const servers = local === undefined || mcpUrl === undefined ? (local ?? []) : [mcpUrl];
-    const audience = [clientId, ...servers];
+    const audience = local !== undefined && mcpStrict === true ? [...servers] : [clientId, ...servers];
     const keyOf: JWTVerifyGetKey = (header, input) => keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
     const rules = { issuer, audience, clockTolerance: SKEW_SECONDS, currentDate: new Date(now), requiredClaims: ["exp", "sub"] };
     const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) => Promise.reject(refusalOf(error)));

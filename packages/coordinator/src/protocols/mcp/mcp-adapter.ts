@@ -17,6 +17,7 @@ import { EventSourceParserStream } from "eventsource-parser/stream";
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
+import { namesIn } from "../chats/chat-request.ts";
 import { RpcError, type RpcRequest, readRpc, rpcErrors } from "../session/json-rpc.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
@@ -119,7 +120,7 @@ class Exchange {
     const can = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY].elicitation;
     const run = await beginCall(session, rpc.params, {
       ...{ signal: call.signal, hasLeft: call.hasLeft, hasForms: can !== undefined && ("form" in can || !("url" in can)) },
-      ...{ key: headers["idempotency-key"]?.toString(), call: callDigest(session, headers, rpc.id) },
+      ...{ key: headers["idempotency-key"]?.toString(), call: callDigest(session, headers, rpc.id), user: namesIn(headers).user },
     });
     this.begun.resolve("begun");
     const progressToken = mcpReq._meta?.progressToken;

@@ -28,6 +28,8 @@ interface Client {
   readonly key: string | undefined;
   /** The digest by which it can cancel this call. */
   readonly call: string | undefined;
+  /** The person, if a header names one. The client's model can't. */
+  readonly user: string | undefined;
 }
 
 interface Begun {
@@ -51,10 +53,10 @@ const toolCall = z.object({
 });
 
 const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: Client) => Promise<Begun>>> = {
-  async ask(session, input, { key }) {
+  async ask(session, input, { key, user }) {
     const { message, agent, conversation } = readParams(askInput, input);
     // Models fill fields that they don't need with empty texts.
-    const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}) };
+    const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}), ...(user ? { user } : {}) };
     const byKey = session.digest("mcp", order, key);
     // A call in a conversation may be repeated with another key.
     const isShared = Boolean(conversation) && !findsChatsByKey(session.ports.level()) && session.ports.state.request(byKey) === undefined;
@@ -76,7 +78,7 @@ const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: 
       if (showsForm(session, question, client)) return { task: task.id };
       throw new TriadError("TRIAD_FORBIDDEN", FOR_A_PERSON);
     }
-    return { task: task.id, complaint: question && (await session.answer(question, answer, session.digest(questionId))) };
+    return { task: task.id, complaint: question && (await session.answer(question, answer, session.digest(questionId), client.user)) };
   },
   async cancel(session, input) {
     const { id } = await session.find(readParams(taskInput, input).task);
@@ -90,7 +92,9 @@ export async function beginCall(session: Session, params: unknown, client: Clien
   const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
   try {
-    const begun = await (requestState === undefined ? tool(session, input, client) : takeForm(session, requestState, inputResponses));
+    const begun = await (requestState === undefined
+      ? tool(session, input, client)
+      : takeForm(session, requestState, inputResponses, client.user));
     const { task } = begun;
     // `get` only watches, so its end changes nothing.
     const isWork = name !== "get";
@@ -110,14 +114,14 @@ export async function beginCall(session: Session, params: unknown, client: Clien
   }
 }
 
-async function takeForm(session: Session, name: string, forms: Readonly<Record<string, FilledForm>>): Promise<Begun> {
+async function takeForm(session: Session, name: string, forms: Readonly<Record<string, FilledForm>>, user?: string): Promise<Begun> {
   const task = await session.find(name);
   for (const question of openQuestions(session.ports.state, task)) {
     const form = forms[question.id];
     if (form === undefined) continue;
     const value = answerIn(form, question);
     if (value === undefined) return { task: task.id, was: "dismissed" };
-    return { task: task.id, complaint: await session.answer(question, value, session.digest(question.id)) };
+    return { task: task.id, complaint: await session.answer(question, value, session.digest(question.id), user) };
   }
   return { task: task.id };
 }
