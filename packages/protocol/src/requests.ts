@@ -1,5 +1,6 @@
 /** Requests whose senders name no idempotency key, as in most protocols for chats. */
 import { z } from "zod";
+import { SHOWN_LENGTH_MAX } from "./limits.ts";
 import { id, optional, type Shape, text } from "./schema-parts.ts";
 
 /** SHA-256 in hex. */
@@ -24,6 +25,8 @@ export const noteRequest = z.object({
   task: id,
   /** The connection broke before the answer was complete. */
   isLeft: z.boolean(),
+  /** Text that the request got, for a next one that brings no history. From feature level 3. */
+  shown: optional(text(SHOWN_LENGTH_MAX)),
 });
 /** Notes the task that a request got. See RequestSender. From feature level 2. */
 export interface NoteRequest extends Shape<typeof noteRequest> {}

@@ -75,7 +75,7 @@ function holds<T>(value: fc.Arbitrary<T>, accepts: (value: unknown) => boolean, 
 
 const EFFECT = { task: "t-1", step: 1, member: 0, fence: 256, n: 1 };
 const CALL = { name: "findTrip", inputDigest: "ab", onDoubt: "ask", like: "cd", input: "{}", after: 0, asks: [2], toolCall: "call-1" };
-const INTENDED = { type: "EffectIntended", ...EFFECT, ...CALL, pinned: true, undo: true };
+const INTENDED = { type: "EffectIntended", ...EFFECT, ...CALL, pinned: true, readOnly: true, undo: true };
 const USAGE = { tokensIn: 1, tokensOut: 2, costUsd: 0.1 };
 const DONE = { type: "EffectDone", ...EFFECT, outcome: { kind: "returned", value: "1" }, serviceMs: 3.5, usage: USAGE, seq: 1, at: 5 };
 

@@ -201,6 +201,18 @@ export function roundsSuite(house: House): void {
     ]);
   });
 
+  it("regenerates no answer whose message has steered a task with tools", async () => {
+    const { completions } = openAi(house, { "triad-chat": "steered and regenerated" }).chat;
+    const messages: OpenAI.ChatCompletionMessageParam[] = [];
+    const send = async () => (await completions.create({ model: "triad", messages: [...messages] })).choices[0]?.message.content;
+    const say = (content: string) => {
+      messages.push({ role: "user", content });
+      return send();
+    };
+    await steer(house, say, say);
+    expect(await send()).toMatch(/did not run again.*triage heard slow, then; calls: 1$/s);
+  });
+
   it("steers with a response that follows a running one", async () => {
     const { responses } = openAi(house);
     const created = Promise.withResolvers<string>();

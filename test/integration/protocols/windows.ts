@@ -75,6 +75,12 @@ export function windowSuite(house: House): void {
     expect(new Set((await house.owner.tasks({ q: file })).tasks.map(({ conversation }) => conversation)).size).toBe(1);
   });
 
+  it("regenerates an answer whose tools have only read", async () => {
+    const input = house.input();
+    for (const _ of [1, 2]) expect(await complete("reader", [user(input)], { "triad-chat": "read" })).toBe("Seen.");
+    expect(await house.statuses(input)).toEqual(["completed", "completed"]);
+  });
+
   it("regenerates after a failure, and says that a tool has run", async () => {
     const file = house.input();
     const { completions } = clientOf(house, { "triad-chat": "failed" }).chat;
@@ -92,6 +98,16 @@ export function windowSuite(house: House): void {
     await complete("shipper", messages.slice(0, 1));
     const stream = clientOf(house).chat.completions.stream({ model: "triad/shipper", messages });
     expect(await stream.on("content", () => writeFileSync(file, "")).finalContent()).toBe("Packing.\n\nOff to Rome.");
+  });
+
+  it("gets emitted text only once with `previous_response_id`", async () => {
+    const [file, model, { responses }] = [house.input(), "triad/shipper", clientOf(house)];
+    // A step that waits at once may be gone before its text is asked for. Then the text comes only after the answer.
+    const { id, output_text: first } = await responses.create({ model, input: file });
+    const stream = responses.stream({ model, input: "Rome", previous_response_id: id });
+    stream.on("response.output_text.delta", ({ snapshot }) => snapshot.includes("Packing.") && writeFileSync(file, ""));
+    const { output_text: next } = await stream.finalResponse();
+    expect(first.replace("Where to?", "") + next).toMatch(/^(Looking it up\. )?Packing\.\s*Off to Rome\.$/);
   });
 }
 

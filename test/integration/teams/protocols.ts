@@ -61,6 +61,7 @@ export const protocols = {
     }),
     agent("witness", (turn) => JSON.stringify([turn.user, turn.facts, turn.transcript])),
     agent("payer", (turn) => pay(turn).then(() => "Paid.")),
+    agent("reader", (turn) => turn.effect("look", {}, () => "Seen.", { readOnly: true })),
     agent("bungler", (turn) => pay(turn).then(() => Promise.reject(new Error("no receipt")))),
     // It ends once the file exists that the input names.
     agent("sleeper", async (turn) => {

@@ -13,6 +13,7 @@ import { answersTo } from "../parts/questions.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { type About, completion, completionChunks } from "./chat-completions.ts";
+import { earlierResponses, keepResponse } from "./earlier-responses.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
 import { type Asked, askedIn, isFields, messageIn, readBody, refuseSideRequest } from "./requests.ts";
 import { Response, type ResponseEvent } from "./responses.ts";
@@ -72,7 +73,8 @@ class OpenAiAdapter {
       // A task has a response for each question, and one for its end.
       const answers = answered === undefined ? 0 : answersTo(this.ports.state, this.ports.reads.found(task)).length;
       const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
-      const events = new Response({ ...this.about(id, asked), previous: typeof previous === "string" ? previous : null }).events(parts);
+      const response = new Response({ ...this.about(id, asked), previous: typeof previous === "string" ? previous : null });
+      const events = response.events(parts, (texts) => keepResponse(this.ports, task, answers, texts));
       return asked.stream ? numbered(events) : lastResponse(events);
     });
   }
@@ -96,7 +98,8 @@ class OpenAiAdapter {
       ...{ inBody: { user }, inHeaders: namesIn(request.headers) },
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
-    const answer = write(answerParts(this.partsOf(task, said, signal), task.answered), task);
+    const shown = after === undefined || task.answered === undefined ? said : [...earlierResponses(this.ports, task.task), ...said];
+    const answer = write(answerParts(this.partsOf(task, shown, signal), task.answered), task);
     const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
     if (sent) return sent;
     await new Session(this.ports, request.caller).cancelIfLeft(call, "openai", task.task);

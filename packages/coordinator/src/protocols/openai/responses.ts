@@ -59,14 +59,18 @@ export class Response {
     this.about = about;
   }
 
-  /** Every event up to the end. The last one has the whole response. */
-  async *events(parts: AnswerParts): AsyncGenerator<ResponseEvent, void> {
+  /** Every event up to the end. The last one has the whole response. @param beforeQuestion gets the texts of a response that ends with a question */
+  async *events(parts: AnswerParts, beforeQuestion: (texts: readonly string[]) => Promise<void>): AsyncGenerator<ResponseEvent, void> {
     try {
       yield { type: "response.created", response: this.whole("in_progress") };
       yield { type: "response.in_progress", response: this.whole("in_progress") };
       let next = await parts.next();
       for (; next.done !== true; next = await parts.next()) yield* this.take(next.value);
       if (next.value === undefined) return;
+      if (next.value.type === "waits") {
+        yield* this.close();
+        await beforeQuestion(this.items.flatMap((item) => (item?.type === "message" ? item.content.map(({ text }) => text) : [])));
+      }
       yield* this.finish(next.value);
     } catch (error) {
       if (!(error instanceof TaskFailed)) throw error;

@@ -11,6 +11,8 @@ export interface RequestedTask {
   readonly isLeft?: true;
   /** The task that a later, equal request would have opened, if it got this one. */
   readonly insteadOf?: string;
+  /** See NoteRequest. From level 3 on. */
+  readonly shown?: string;
 }
 
 /** An idempotency key. */

@@ -40,8 +40,8 @@ function isNext({ tx }: Application, { conversation }: OpenTask, { follows }: Re
   return follows === undefined || tx.task(follows)?.place === tx.conversation(conversation)?.opened;
 }
 
-export function noteRequest(app: Application, { digest, task, isLeft }: NoteRequest): CommandResult {
+export function noteRequest(app: Application, { digest, task, isLeft, shown }: NoteRequest): CommandResult {
   if (app.tx.task(task) === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${task}`);
-  note(app, digest, isLeft ? { task, isLeft } : { task });
+  note(app, digest, { task, ...(isLeft ? { isLeft } : {}), ...(shown === undefined ? {} : { shown }) });
   return { ...ok, task };
 }
