@@ -79,3 +79,27 @@ it("does not replace an agent that has called a tool in an earlier round", async
   const chat = testConversation(instructed(), { model: [{ calls: [{ name: "refund", input: {} }] }] });
   expect(await chat.say("Refund my order")).toMatchObject({ status: "failed", agents: ["usual"] });
 });
+
+it("replaces an agent that has only read, however many rounds it took", async () => {
+  const find = defineTool({ description: "Finds.", inputSchema: z.object({}), readOnly: true, execute: () => "sent" });
+  const agents = [
+    defineAgent({ name: "usual", instructions: "A", examples: ["Refund my order"], tools: { find } }),
+    defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"] }),
+  ];
+  let rounds = 0;
+  const chat = testConversation(teamOf(agents, { model: "openai:any" }), {
+    model: (_request, { agent: name }) =>
+      name === "spare" ? "It was sent." : rounds++ < 17 ? { calls: [{ name: "find", input: {} }] } : fails(),
+  });
+  expect(await chat.say("Refund my order")).toMatchObject({ status: "completed", output: "It was sent.", agents: ["usual", "spare"] });
+});
+
+it("lets the other agent make its own reads, and asks nobody about them", async () => {
+  const find = (turn: Turn, word: string, more = {}) => turn.effect("find", { word }, () => turn.agent, { readOnly: true, ...more });
+  const reads = (turn: Turn, words: readonly string[]) => Promise.all(words.map((word) => find(turn, word)));
+  const other = { ...spare, step: async (turn: Turn) => turn.finish({ output: (await reads(turn, ["good", "night"])).join() }) };
+  const run = (step: (turn: Turn) => Promise<unknown>) =>
+    testConversation(teamOf([usual({ step: (turn) => step(turn).then(fails) }), other])).say("Good day", TRANSLATE);
+  expect(await run((turn) => reads(turn, ["good", "day"]))).toMatchObject({ status: "completed", output: "spare,spare" });
+  expect(await run((turn) => find(turn, "good", { undo: () => undefined }))).toMatchObject({ status: "failed" });
+});

@@ -3,7 +3,7 @@
  * the whole conversation, and guardrails check it as before.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
- * - R2: An agent that has called anything but a model since it got the task is not replaced, because the other one could call it again.
+ * - R2: An agent that has done more than ask models and read since it got the task is not replaced, because the other one could do it again.
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
 
@@ -12,13 +12,17 @@ import type { Application } from "./application.ts";
 import { ableAgents, neededSkills } from "./candidates.ts";
 import { countReplaced } from "./count-scores.ts";
 import { keys } from "./keys.ts";
-import type { Member, OpenStep, TaskRecord } from "./records.ts";
+import type { EffectRecord, Member, OpenStep, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** If so many fail at one step, the task is the cause. */
 const REPLACEMENTS_MAX = 2;
-/** An agent with more rounds than this has called tools. */
-const ROUNDS_EXAMINED = 16;
+
+/** A call of a model, or a read that needs no undo. */
+function isLookUp(effect: EffectRecord): boolean {
+  const { work } = effectKind(effect);
+  return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
+}
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
 export function withReplacement(app: Application, task: TaskRecord, failed: Member, error: TaskError): TaskRecord | undefined {
@@ -33,10 +37,9 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
   const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
   if (agent === undefined) return undefined;
   countReplaced(app, task, manifest.name);
-  // The other agent must not get this one's answers.
+  // The other agent must not get this one's answers. Its tool of the same name may read something else.
   for (const effect of tx.effects(task.id, step.n, 0))
-    if (effect.outcome !== null && effectKind(effect).work === "model")
-      tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
+    if (effect.outcome !== null && isLookUp(effect)) tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
     ...failed,
     ...{ agent, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "retry", losses: 0 },
@@ -48,8 +51,8 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
 /** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
 function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Member): RoutingDecision | undefined {
   let { routing } = failed;
-  for (let n = open.n; n > open.n - ROUNDS_EXAMINED; n--) {
-    if (!tx.effects(task.id, n, 0).every((effect) => ["model", "note"].includes(effectKind(effect).work ?? ""))) return undefined;
+  for (let n = open.n; n > 0; n--) {
+    if (!tx.effects(task.id, n, 0).every((effect) => isLookUp(effect) || effectKind(effect).work === "note")) return undefined;
     const before = tx.step(task.id, n - 1);
     if (before?.outcome === "continue") routing = before.routing;
     else if (routing === null || routing.reason === "fallback") return undefined;
