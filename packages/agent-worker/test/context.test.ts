@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { type AgentConfig, countTokens, defineAgent, defineTeam, type TeamDefinition } from "../src/index.ts";
-import { runStep, type SaidBefore, type StepGiven } from "../src/testing.ts";
+import { runStep, type SaidBefore, type StepGiven, testConversation } from "../src/testing.ts";
+import { clusterOf } from "./support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";
 const teamOf = (more: Partial<AgentConfig> = {}): TeamDefinition =>
@@ -159,6 +160,22 @@ test("turn.messages returns messages with alternating roles and adds handed-on t
     { role: "user", content: "Write about bees." },
     { role: "assistant", content: "Which ones?" },
     { role: "user", content: "All.\n\nwriter: Bees live in colonies.\n\nSo far:\n(the messages above)\n\nTask: review it" },
+  ]);
+});
+
+test("turn.messages gives the answers in a chat client's history the role assistant", async () => {
+  const team = teamOf({ prompt: { template: "{{input:text}}" }, step: (turn) => turn.finish({ output: turn.messages() }) });
+  const observations = [
+    { by: "user", text: "My name is Ada." },
+    { by: "assistant", text: "Hello Ada." },
+  ];
+  const cluster = clusterOf(testConversation(team));
+  cluster.leader.submit("t", { conversation: "c", input: "Who am I?", observations });
+  await cluster.quiet();
+  expect(JSON.parse(cluster.textOf(cluster.leader.task("t").output ?? ""))).toEqual([
+    { role: "user", content: "My name is Ada." },
+    { role: "assistant", content: "Hello Ada." },
+    { role: "user", content: "Who am I?" },
   ]);
 });
 

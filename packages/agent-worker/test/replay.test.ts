@@ -7,35 +7,17 @@ import { createServer, request } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { recordingOf } from "@triad/coordinator/memory";
 import type { Recording } from "@triad/protocol";
 import { generateText, isStepCount, streamText } from "ai";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { LAZY_SDK } from "../src/adapters/lazy-sdk.ts";
 import { type AnyTool, defineAgent, defineTeam, defineTool, type TeamDefinition, type Turn } from "../src/index.ts";
-import { Allowance, type ReplaySetup } from "../src/replay/allowance.ts";
+import { Allowance } from "../src/replay/allowance.ts";
 import { scoreChanges, withScores } from "../src/replay/replay-scores.ts";
 import { replayRecording } from "../src/replay/replay-task.ts";
 import type { Replayed } from "../src/replay/replay-types.ts";
-import type { MemoryCluster } from "../src/testing/memory-cluster.ts";
-import { modelsOf } from "../src/testing/test-models.ts";
-import { type ModelScript, replayTask, type TestConversation, testConversation } from "../src/testing.ts";
-
-const MODEL = "openai:simulated";
-const call = (name: string, input = {}) => ({ calls: [{ name, input }] });
-
-/** As JSON, like a kept file. */
-async function recorded(chat: TestConversation, task = "task-1"): Promise<Recording> {
-  const cluster = Reflect.get(chat, "cluster") as MemoryCluster;
-  const { state } = cluster.leader;
-  return JSON.parse(JSON.stringify(await recordingOf(state, cluster.leader.task(task), async (body) => cluster.textOf(body))));
-}
-
-function setupOf(model: ModelScript, more: Partial<ReplaySetup> = {}): ReplaySetup {
-  const none = (): never => expect.unreachable();
-  return { models: modelsOf(model, { of: none, real: none, sdk: LAZY_SDK }), sdk: LAZY_SDK, allowance: new Allowance(), ...more };
-}
+import { type ModelScript, replayTask, testConversation } from "../src/testing.ts";
+import { call, EXACT, MODEL, recorded, setupOf } from "./support/replays.ts";
 
 const stepTeam = (step: (turn: Turn) => unknown, template = "{{input:text}}"): TeamDefinition =>
   defineTeam({
@@ -43,8 +25,6 @@ const stepTeam = (step: (turn: Turn) => unknown, template = "{{input:text}}"): T
     model: MODEL,
     agents: [defineAgent({ name: "a", prompt: { template }, step: async (turn) => turn.finish({ output: String(await step(turn)) }) })],
   });
-
-const EXACT = { verdict: "same", why: undefined, live: { modelCalls: 0, reads: 0 } };
 
 describe("a team with instructions", () => {
   let made: string[] = [];
