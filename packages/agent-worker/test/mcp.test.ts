@@ -6,8 +6,10 @@ import { freePorts } from "@triad/testkit";
 import { generateText, isStepCount } from "ai";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type AgentConfig, defineAgent, defineTeam, type TeamDefinition } from "../src/index.ts";
-import { runStep, type ScriptedModel } from "../src/testing.ts";
+import { replayRecording } from "../src/replay/replay-task.ts";
+import { runStep, type ScriptedModel, testConversation } from "../src/testing.ts";
 import { until } from "./support/make.ts";
+import { recorded, setupOf } from "./support/replays.ts";
 
 const examples = join(
   dirname(createRequire(import.meta.url).resolve("@modelcontextprotocol/sdk/server/mcp.js")),
@@ -61,6 +63,14 @@ test("the AI SDK's functions use tools of an MCP server over HTTP", async () => 
   });
   const step = await runStep(team, "a", { input: "greet Ada", model: callsOnce("greet", { name: "Ada" }) });
   expect([step.error, step.output]).toEqual([undefined, expect.stringContaining("Hello, Ada!")]);
+});
+
+test("a replay with live reads gets the list of tools, and closes the connection", async () => {
+  const chat = testConversation(teamOf((turn) => turn.finish({ output: "true" })));
+  await chat.say("Can you greet?");
+  const team = teamOf(async (turn) => turn.finish({ output: String("greet" in (await turn.mcp(url))) }));
+  const replayed = await replayRecording(team, await recorded(chat), setupOf([], { liveReads: true }));
+  expect(replayed).toMatchObject({ verdict: "same", why: undefined, live: { reads: 1 } });
 });
 
 test("turn.mcp fails with a clear message if the server is unreachable or its address is empty", async () => {

@@ -28,6 +28,8 @@ const call = z.object({
   input: z.string(),
   inputDigest: z.string(),
   like: optional(z.string()),
+  /** It was declared to change nothing. */
+  readOnly: optional(z.literal(true)),
   /** The whole result, in the form of the log. Without this and `error`, the call has not ended. */
   value: optional(z.string()),
   error: optional(taskErrorSchema),

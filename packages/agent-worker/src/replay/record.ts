@@ -20,7 +20,7 @@ const isAlike = (call: RecordedCall, sought: Sought): boolean =>
 export const hasEnded = ({ value, error }: RecordedCall): boolean => value !== undefined || error !== undefined;
 
 export class TaskRecord {
-  /** The names of the calls that only read. Those of tools that a step makes itself are added when it calls them. */
+  /** The names of the calls that only read in the new version, which may have declared more. Those of tools that a step makes itself are added when it calls them. */
   readonly reads: Set<string>;
   private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
   private readonly used = new Map<RecordedCall, Place>();
@@ -34,8 +34,8 @@ export class TaskRecord {
     this.past = past;
   }
 
-  isAction({ kind, name }: RecordedCall): boolean {
-    return kind === "question" || (kind === "deed" && !this.reads.has(name));
+  isAction({ kind, name, readOnly }: RecordedCall): boolean {
+    return kind === "question" || (kind === "deed" && readOnly !== true && !this.reads.has(name));
   }
 
   /** What the past did, and the replay has not. */

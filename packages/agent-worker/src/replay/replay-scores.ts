@@ -75,7 +75,7 @@ async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, 
     resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NONE);
     return turn.finish();
   };
-  const walls = new Walls(new TaskRecord(team, { calls: [], earlier: [], later: [] }), setup);
+  const walls = new Walls(new TaskRecord(team, { calls: [], earlier: [], later: [] }), setup, past.startedAt + past.end.durationMs);
   const scorer = { ...(team.scorer as AgentDefinition), step };
   const dispatch = dispatchOf(past, scorer.name, score.name);
   const start = walls.seal(() =>

@@ -24,19 +24,21 @@ export async function replayRecording(team: TeamDefinition, past: Recording, set
   if (variant !== undefined && variant !== AS_WRITTEN && !team.agents.some(({ changes }) => changes?.has(variant) === true))
     throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
   const record = new TaskRecord(team, past);
-  const walls = new Walls(record, setup);
+  const walls = new Walls(record, setup, past.startedAt);
   const result = (verdict: ReplayVerdict, why: string | undefined, now: ReplaySide): Replayed => {
     return { task: past.task, conversation: past.conversation, verdict, why, before: sideOf(past, record), now, live: walls.live };
   };
   if (past.obstacle !== undefined) return result("not replayable", past.obstacle, { ...NOTHING, input });
   const run = new TaskRun(team, past, setup, walls);
-  const now = await run.run().then(
-    (recording) => sideOf(recording, record),
-    (error: unknown): ReplaySide => {
-      if (!(error instanceof TriadError)) throw error;
-      return { ...NOTHING, input, status: "failed", error: { code: error.code, message: error.message } };
-    },
-  );
+  const now = await walls
+    .seal(() => run.run())
+    .then(
+      (recording) => sideOf(recording, record),
+      (error: unknown): ReplaySide => {
+        if (!(error instanceof TriadError)) throw error;
+        return { ...NOTHING, input, status: "failed", error: { code: error.code, message: error.message } };
+      },
+    );
   if (walls.stopped !== undefined) return result(walls.stopped.verdict, walls.stopped.why, { ...now, status: "stopped" });
   return result(verdictOf(sideOf(past, record), now, record), now.error && `${now.error.code}: ${now.error.message}`, now);
 }

@@ -10,18 +10,23 @@ import { syncBuiltinESMExports } from "node:module";
 import { Socket } from "node:net";
 import threads from "node:worker_threads";
 import { never } from "../services/effects/effect-call.ts";
+import { installClock } from "./past-clock.ts";
 
-/** Hears what the code has tried, such as "start a process". */
-type Breach = (what: string) => void;
+interface Seal {
+  /** Hears what the code has tried, such as "start a process". */
+  breach(what: string): void;
+  /** The time that the code reads. */
+  nowMs(): number;
+}
 
-const current = new AsyncLocalStorage<Breach | undefined>();
+const current = new AsyncLocalStorage<Seal | undefined>();
 let isInstalled = false;
 
 /** The seal holds for all that `run` starts. Other code of the process is not affected. */
-export function sealed<T>(breach: Breach, run: () => T): T {
+export function sealed<T>(seal: Seal, run: () => T): T {
   if (!isInstalled) install();
   isInstalled = true;
-  return current.run(breach, run);
+  return current.run(seal, run);
 }
 
 /** For a call that a replay may really make. */
@@ -37,9 +42,9 @@ interface Guard {
 
 function guard(owner: object, names: readonly string[], what: string, { applies, instead }: Guard = {}): void {
   const refuse = (self: unknown, args: readonly unknown[]): { readonly result: unknown } | undefined => {
-    const breach = current.getStore();
-    if (breach === undefined || applies?.(self, args) === false) return undefined;
-    breach(what);
+    const seal = current.getStore();
+    if (seal === undefined || applies?.(self, args) === false) return undefined;
+    seal.breach(what);
     if (instead === undefined) throw new Error(`a replay does not let code ${what}`);
     return { result: instead(self) };
   };
@@ -84,4 +89,5 @@ function install(): void {
   guard(fs.promises, CHANGES, files);
   guard(fs.promises, ["open"], files, { applies: opensToWrite });
   syncBuiltinESMExports();
+  installClock(() => current.getStore()?.nowMs());
 }

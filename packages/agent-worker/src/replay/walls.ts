@@ -27,8 +27,11 @@ export class Walls implements JournalOwner {
   readonly whenStopped: Promise<void>;
   private readonly setup: ReplaySetup;
   private readonly onStop: () => void;
+  /** The time of the past. Sealed code reads it, plus the time that the replay has taken. */
+  private pastMs: () => number;
+  private readonly beganMs = performance.now();
 
-  constructor(record: TaskRecord, setup: ReplaySetup) {
+  constructor(record: TaskRecord, setup: ReplaySetup, atMs: number) {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.record = record;
     this.setup = setup;
@@ -36,6 +39,7 @@ export class Walls implements JournalOwner {
     this.liveReads = setup.liveReads === true;
     this.whenStopped = promise;
     this.onStop = resolve;
+    this.pastMs = () => atMs;
   }
 
   stop(verdict: Stop["verdict"], why: string): Promise<never> {
@@ -51,7 +55,8 @@ export class Walls implements JournalOwner {
   }
 
   seal<T>(run: () => T): T {
-    return sealed((what) => void this.stop("unknown", `code outside of an effect has tried to ${what}`), run);
+    const breach = (what: string): void => void this.stop("unknown", `code outside of an effect has tried to ${what}`);
+    return sealed({ breach, nowMs: () => Math.floor(this.pastMs() + performance.now() - this.beganMs) }, run);
   }
 
   /** Its steps are sealed, because they run in the context in which it was made. */
@@ -62,13 +67,22 @@ export class Walls implements JournalOwner {
       ask: () => this.stop("unknown", "it uses a file or the user's other conversations, which a replay does not have"),
       ...hooks,
     };
-    return this.seal(() => new MemoryCluster(team, owner));
+    const cluster = this.seal(() => new MemoryCluster(team, owner));
+    this.pastMs = () => cluster.leader.nowMs;
+    return cluster;
   }
 
   surroundings(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnSurroundings {
     const { models, sdk, allowance } = this.setup;
     return {
-      sdk,
+      sdk: {
+        ...sdk,
+        mcp: async (server) => {
+          const link = await sdk.mcp(server);
+          // Only a live read opens the connection, but the step's end closes it.
+          return { ...link, close: () => unsealed(() => link.close()) };
+        },
+      },
       model: async (agent, other) => {
         const wanted = other ?? agent.modelObject ?? agent.model;
         // Within the seal, a model is loaded only to stream a recorded answer.

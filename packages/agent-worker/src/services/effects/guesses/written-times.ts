@@ -41,8 +41,10 @@ export function watchWrittenTimes(): void {
 
 /** The texts written since a moment by the wall clock. Longest first, because a short text may be part of a longer one. */
 export function timesWritten(sinceMs: number): readonly string[] {
+  // Replays of other days may run in this thread, each with its own clock.
+  const nowMs = Date.now();
   return [...written]
-    .filter(([, atMs]) => atMs >= sinceMs)
+    .filter(([, atMs]) => atMs >= sinceMs && atMs <= nowMs)
     .map(([text]) => text)
     .sort((a, b) => b.length - a.length);
 }
