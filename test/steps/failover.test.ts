@@ -103,3 +103,20 @@ it("lets the other agent make its own reads, and asks nobody about them", async 
   expect(await run((turn) => reads(turn, ["good", "day"]))).toMatchObject({ status: "completed", output: "spare,spare" });
   expect(await run((turn) => find(turn, "good", { undo: () => undefined }))).toMatchObject({ status: "failed" });
 });
+
+it("never goes back to an agent that failed in an earlier round", async () => {
+  const find = defineTool({ description: "Finds.", inputSchema: z.object({}), readOnly: true, execute: () => "sent" });
+  const agents = [
+    defineAgent({ name: "usual", instructions: "A", examples: ["Refund my order"], tools: { find } }),
+    defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"], tools: { find } }),
+  ];
+  const asked: string[] = [];
+  const chat = testConversation(teamOf(agents, { model: "openai:any" }), {
+    model(_request, { agent: name }) {
+      if (asked.at(-1) === name) fails();
+      asked.push(name);
+      return { calls: [{ name: "find", input: {} }] };
+    },
+  });
+  expect([(await chat.say("Refund my order")).status, asked]).toEqual(["failed", ["usual", "spare"]]);
+});

@@ -33,7 +33,7 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
     return undefined;
   const choice = choiceOf(tx, task, step, failed);
   if (choice === undefined || failed.routing === null) return undefined;
-  const replaces = [...(failed.routing.replaces ?? choice.replaces ?? []), manifest.name];
+  const replaces = [...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)), manifest.name];
   const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
   if (agent === undefined) return undefined;
   countReplaced(app, task, manifest.name);
@@ -46,6 +46,15 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
     ...{ attempt: failed.attempt + 1, forgiven: failed.attempt, routing: { ...failed.routing, replaces } },
   };
   return { ...task, step: { ...step, named: step.named === null ? null : agent, members: [member] } };
+}
+
+/** The agents that have failed in the rounds before this step. */
+function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readonly string[] {
+  for (let n = step - 1; ; n--) {
+    const before = tx.step(task.id, n);
+    if (before?.outcome !== "continue") return [];
+    if (before.routing.replaces !== undefined) return before.routing.replaces;
+  }
 }
 
 /** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
