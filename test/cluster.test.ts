@@ -28,5 +28,5 @@ damageSuite(shared);
 
 afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
-  disk.release();
+  await disk.release();
 }, START_MS);

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { eventually, freePorts, marked, markedEnvironment, strike } from "@triad/testkit";
+import { freePorts, killMarked, markedEnvironment } from "@triad/testkit";
 import { OFFLINE } from "../shared/peer-packages.ts";
 import { SYSTEM_PORTS } from "./system.ts";
 import type { Figures, Trial, TrialLine, TrialOrder } from "./trial.ts";
@@ -49,7 +49,7 @@ export async function launch(trial: Trial, { peers, port, profile, signal, say }
       } else outcome = line;
     }
   } finally {
-    await eventually("the trial's processes end", () => marked(mark).filter((pid) => strike(pid, "SIGKILL")).length === 0);
+    await killMarked(mark);
     rmSync(folder, { recursive: true, force: true });
   }
   signal.throwIfAborted();

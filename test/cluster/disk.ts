@@ -25,7 +25,7 @@ function canMount(): boolean {
 }
 
 /** A small file system in a file. */
-class SmallDisk implements Disposable {
+class SmallDisk implements AsyncDisposable {
   readonly #folder: string = mkdtempSync(join(tmpdir(), "triad-disk-"));
   readonly path: string = join(this.#folder, "mounted");
 
@@ -37,9 +37,9 @@ class SmallDisk implements Disposable {
     execFileSync("mount", ["-o", "loop", image, this.path]);
   }
 
-  /** Fails while a process uses the disk. */
-  [Symbol.dispose](): void {
-    execFileSync("umount", [this.path]);
+  /** Fails if a process goes on using the disk. One that is just ending gets time to close its files. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await eventually("the small disk is unmounted", () => execFileSync("umount", [this.path], { stdio: "pipe" }));
     rmSync(this.#folder, { recursive: true });
   }
 }
@@ -57,7 +57,7 @@ function fill(file: string): void {
 }
 
 /** The coordinator stays on the small disk. `release` must be called after the cluster has ended. */
-export function diskSuite(shared: () => TestCluster): { release(): void } {
+export function diskSuite(shared: () => TestCluster): { release(): Promise<void> } {
   const able = canMount();
   let cluster: TestCluster;
   let disk: SmallDisk | undefined;
@@ -113,8 +113,8 @@ export function diskSuite(shared: () => TestCluster): { release(): void } {
   });
 
   return {
-    release: () => {
-      disk?.[Symbol.dispose]();
+    release: async () => {
+      await disk?.[Symbol.asyncDispose]();
       disk = undefined;
     },
   };

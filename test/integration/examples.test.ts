@@ -8,7 +8,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { Script } from "node:vm";
-import { commandOf, freePorts, marked, markedEnvironment, strike } from "@triad/testkit";
+import { commandOf, freePorts, killMarked, marked, markedEnvironment } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const root = resolve(import.meta.dirname, "../..");
@@ -116,11 +116,11 @@ beforeAll(async () => {
   }
 });
 
-afterAll(() => {
+afterAll(async () => {
   // Stops a cluster that an example or a failure left running.
   if (existsSync(join(folder, ".triad"))) run("scripts/triad down");
   const strays = marked(mark).map((pid) => `${pid} ${commandOf(pid)}`);
-  for (const pid of marked(mark)) strike(pid, "SIGKILL");
+  await killMarked(mark);
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   expect(strays).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FEATURE_LEVEL } from "@triad/protocol";
-import { eventually, freePorts, KEEP_COMPILED_CODE, marked, markedEnvironment, strike } from "@triad/testkit";
+import { eventually, freePorts, KEEP_COMPILED_CODE, killMarked, marked, markedEnvironment } from "@triad/testkit";
 import { afterAll, describe, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";
 
@@ -32,7 +32,7 @@ afterAll(async () => {
     if (check.exitCode === null && check.kill("SIGTERM")) {
       await eventually("the check ends", () => check.exitCode !== null).catch(() => undefined);
     }
-    for (const pid of marked(mark)) strike(pid, "SIGKILL");
+    await killMarked(mark);
   }
 }, START_MS);
 

@@ -17,7 +17,7 @@ import { END_STATUSES } from "@triad/protocol";
 import { type Answer, type AskOptions, ask, askOnce } from "./ask.ts";
 import { eventually, Hopeless } from "./eventually.ts";
 import { freePorts } from "./free-ports.ts";
-import { commandOf, isAlive, marked, markedEnvironment, strike } from "./processes.ts";
+import { commandOf, isAlive, killMarked, marked, markedEnvironment, strike } from "./processes.ts";
 import { type CliResult, runCli } from "./run-cli.ts";
 
 export interface ClusterOptions {
@@ -300,11 +300,7 @@ export class TestCluster implements AsyncDisposable {
   /** Kills what runs, which takes less time than `triad down`. Returns the processes that an earlier `down` has left behind. */
   async #end(): Promise<readonly string[]> {
     const strays = this.#isDown ? this.processes().map((pid) => `${pid} ${commandOf(pid)}`) : [];
-    await eventually("all processes are gone", () => {
-      const left = this.processes();
-      for (const pid of left) strike(pid, "SIGKILL");
-      return left.length === 0;
-    });
+    await killMarked(this.#mark);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
     return strays;
   }

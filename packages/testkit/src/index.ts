@@ -8,6 +8,6 @@ export { freePorts } from "./free-ports.ts";
 export { type ModelQuestion, type ModelReply, ModelServer } from "./model-server.ts";
 export * from "./mutants/index.ts";
 export { NatsServer, type NatsServerOptions } from "./nats-server.ts";
-export { commandOf, isAlive, MARK_VARIABLE, marked, markedEnvironment, strike } from "./processes.ts";
+export { commandOf, isAlive, killMarked, MARK_VARIABLE, marked, markedEnvironment, strike } from "./processes.ts";
 export { type CliResult, type RunCliOptions, runCli } from "./run-cli.ts";
 export * from "./simulator/index.ts";

@@ -3,11 +3,12 @@
  * supervisor left behind. Processes are never ended by name.
  */
 import { readdirSync, readFileSync } from "node:fs";
+import { eventually } from "./eventually.ts";
 
 /** Inherited by every process that a test starts, and by its children. */
 export const MARK_VARIABLE = "TRIAD_TESTKIT_RUN";
 
-/** Whether the process is running. A zombie is not. */
+/** Whether the process is running. A zombie is not, once its last thread has ended: until then, it keeps its files and ports. */
 export function isAlive(pid: number | null | undefined): boolean {
   // 0 and negative numbers mean process groups, perhaps our own.
   if (pid === null || pid === undefined || pid <= 0) return false;
@@ -16,7 +17,8 @@ export function isAlive(pid: number | null | undefined): boolean {
   } catch {
     return false;
   }
-  return !/^State:\s+Z/m.test(readProc(pid, "status") ?? "");
+  const status = readProc(pid, "status") ?? "";
+  return !(/^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status));
 }
 
 /** Sends a signal. Returns false if the process is gone. */
@@ -51,6 +53,17 @@ export function marked(mark: string, name: string = MARK_VARIABLE): readonly num
     .filter((entry) => /^\d+$/.test(entry))
     .map(Number)
     .filter((pid) => pid !== process.pid && (readProc(pid, "environ") ?? "").split("\0").includes(variable) && isAlive(pid));
+}
+
+/** Kills the processes with this mark, and waits for their end. A dying process loses its mark first, and its files and ports later. */
+export async function killMarked(mark: string): Promise<void> {
+  const killed = new Set<number>();
+  await eventually("all processes are gone", () => {
+    const left = marked(mark);
+    for (const pid of left) if (strike(pid, "SIGKILL")) killed.add(pid);
+    for (const pid of killed) if (!isAlive(pid)) killed.delete(pid);
+    return left.length === 0 && killed.size === 0;
+  });
 }
 
 /** The process's command line, for messages. */
