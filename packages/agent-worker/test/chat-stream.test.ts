@@ -41,14 +41,14 @@ test("the answer is the same, wherever the bytes are split", async () => {
   const isSame = fc.asyncProperty(...given, async (thought, said, notes, lineEnd, size) => {
     const bytes = eventsOf(thought, said, notes, lineEnd);
     const split = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => bytes.subarray(i * size, (i + 1) * size));
-    const [plain, joined] = [await answerTo(streamOf([bytes])), await answerTo(mendedStream(streamOf(split)))];
+    const [plain, joined] = [await answerTo(streamOf([bytes])), await answerTo(mendedStream(streamOf(split).getReader()))];
     expect([joined.answer, joined.pieces.join("")]).toEqual([plain.answer, said]);
   });
   await fc.assert(isSame, { seed: 43, numRuns: 60 });
 });
 
 test("pieces that arrive together are passed on as one", async () => {
-  const { pieces } = await answerTo(mendedStream(streamOf([eventsOf("", "Good morning", [], "\n")])));
+  const { pieces } = await answerTo(mendedStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()));
   expect(pieces).toEqual(["Good morning"]);
 });
 

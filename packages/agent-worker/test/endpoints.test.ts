@@ -1,9 +1,10 @@
 /** Endpoints that behave in ways the AI SDK does not expect. They are simulated by a server on loopback. */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { freePorts } from "@triad/testkit";
 import { generateText, Output } from "ai";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../src/services/model.ts";
@@ -302,6 +303,21 @@ describe("an endpoint that returns something other than an answer", () => {
         : { text: said({ content: "here" }) };
     expect((await ask()).text).toBe("here");
   });
+});
+
+test("a streamed request goes through a `fetch` that a test has replaced", async () => {
+  const { headers = {}, text } = streamed({ content: "Mocked." });
+  const mock = vi.spyOn(globalThis, "fetch").mockResolvedValue(new Response(text, { headers }));
+  onTestFinished(() => mock.mockRestore());
+  expect([(await ask({}, true)).text, bodies]).toEqual(["Mocked.", []]);
+});
+
+test("a streamed request fails with the same words as another one if nobody listens", async () => {
+  const model = await createModel(`openai-compatible:http://127.0.0.1:${await freePorts(1)}#m`, { teamUrl: import.meta.url, env: {} });
+  const calls = [model.generate(request, never), model.stream(request, never, () => undefined)];
+  const message = expect.stringContaining("Cannot connect to API: connect ECONNREFUSED");
+  const failed = { status: "rejected", reason: { message, details: { status: null, retryable: true } } };
+  expect(await Promise.allSettled(calls)).toMatchObject([failed, failed]);
 });
 
 test("a model may take longer than the timeout of `fetch` for other requests", async () => {
