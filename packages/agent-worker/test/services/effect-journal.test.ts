@@ -126,6 +126,19 @@ describe("a repeated call", () => {
     expect(done).toEqual(["paid"]);
   });
 
+  test("gets its result although its input contains a new random id beside one that an earlier call has made", async () => {
+    const { done, does } = ledger();
+    const starts = new StepStarts(async (turn) => {
+      const order = await turn.effect("order", {}, () => crypto.randomUUID());
+      const receipt = await turn.effect("pay", { order, trace: crypto.randomUUID() }, does("paid", "receipt"));
+      if (turn.attempt === 1) throw new Error("later");
+      return turn.finish({ output: receipt });
+    });
+    await starts.start();
+    expect(await starts.start()).toMatchObject({ output: "receipt" });
+    expect(done).toEqual(["paid"]);
+  });
+
   test("whose input has changed makes a person decide whether it is the same call", async () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {

@@ -1,6 +1,7 @@
 /** Makes one call for a step. */
-import { type EffectCall, kindOf, type StepJournal, within } from "./effect-call.ts";
+import { type EffectCall, kindOf, type StepJournal } from "./effect-call.ts";
 import { isUncertain, neverArrived } from "./uncertain-outcome.ts";
+import { within } from "./within.ts";
 
 /** How a call ended. */
 export type Ended = Returned | Threw;

@@ -3,7 +3,7 @@ import { messageOf, quantiseScaled } from "@triad/protocol";
 import { gistOf } from "@triad/protocol/meaning";
 import { wholeCharacters } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
-import { within } from "../effects/effect-call.ts";
+import { within } from "../effects/within.ts";
 import { type Embed, labelOf, type Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
 import { embedOf } from "./embed.ts";

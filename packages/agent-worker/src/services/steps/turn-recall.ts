@@ -1,8 +1,9 @@
 /** `turn.recall`: checks its options, and searches the conversation or the user's other ones. */
 import { type Dispatch, TriadError } from "@triad/protocol";
 import type { Recalled, RecallOptions } from "../../file-types.ts";
-import { type StepJournal, within } from "../effects/effect-call.ts";
+import type { StepJournal } from "../effects/effect-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
+import { within } from "../effects/within.ts";
 import type { ByVectors } from "../models/team-vectors.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 import { builtInMeaning, teamMeaning } from "./text-meaning.ts";

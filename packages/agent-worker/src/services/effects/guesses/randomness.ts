@@ -6,6 +6,7 @@
  */
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
+import { within } from "../within.ts";
 
 /** The least number of values to remember: more than a step draws before it passes one to an effect. */
 const KEPT = 4096;
@@ -97,6 +98,8 @@ function kept<A extends unknown[], R extends string | number>(draw: (...args: A)
 }
 
 function keep<R extends string | number>(value: R): R {
+  // A call's own values reach the step by its recorded result, so a replay has the same ones.
+  if (within.getStore() !== undefined) return value;
   if (typeof value === "number" && value < 1 && lately.push({ number: value, before: count }) > SCALED_KEPT) lately.shift();
   if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT) numbers.shift();
   drawn.set(value, count++);
