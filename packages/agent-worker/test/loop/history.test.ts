@@ -4,6 +4,7 @@ import { z } from "zod";
 import { countTokens } from "../../src/core/index.ts";
 import { type AgentConfig, type AnyTeamConfig, defineAgent, defineTeam, defineTool, type TeamDefinition } from "../../src/index.ts";
 import { type AgentRequest, type ModelScript, testConversation } from "../../src/testing.ts";
+import { clusterOf } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
 
 const teamOf = (...agents: AnyTeamConfig["agents"]): TeamDefinition =>
@@ -22,6 +23,28 @@ test("the next message knows the tool calls of the one before", async () => {
     "assistant: I found it.",
     "user: What is its code?",
   ]);
+});
+
+test("a tool's text reaches the model as a text, and anything else as JSON", async () => {
+  const results = ['He said "no".\nThen he left.', { paid: true }, ""];
+  const tools = { read: defineTool({ description: "", inputSchema: z.object({ n: z.number() }), execute: ({ n }) => results[n] }) };
+  const model = [...results.map((_, n) => call("read", { n })), "Done."];
+  const chat = testConversation(teamOf(defineAgent({ name: "a", instructions: "Read.", tools })), { model });
+  await chat.say("Read all.");
+  const told = ["text", "json", "json"].map((type, n) => ({ role: "tool", content: [{ output: { type, value: results[n] } }] }));
+  expect(chat.modelRequests.at(-1)?.messages?.filter((_, i) => i > 0 && i % 2 === 0)).toMatchObject(told);
+});
+
+test("the answers in a chat client's history have the role assistant", async () => {
+  const chat = testConversation(airline().team, { model: ["You are Ada."] });
+  const observations = [
+    { by: "user", text: "My name is Ada." },
+    { by: "assistant", text: "Hello Ada." },
+  ];
+  const cluster = clusterOf(chat);
+  cluster.leader.submit("t", { conversation: "c", input: "Who am I?", observations, to: "triage" });
+  await cluster.quiet();
+  expect(lines(chat.modelRequests.at(-1))).toEqual(["user: My name is Ada.", "assistant: Hello Ada.", "user: Who am I?"]);
 });
 
 describe("a hand-off", () => {

@@ -113,8 +113,8 @@ function messagesOfEntry(
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
   if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader)) return [];
-  // An answer to the user, or a question in the chat.
-  if (isAnswer || (type === "observed" && step > 0)) return [{ role: "assistant", content: cut(text) }];
+  // An answer to the user, a question in the chat, or an answer in the history that a chat client has sent.
+  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant"))) return [{ role: "assistant", content: cut(text) }];
   return [note(`${by} said: ${JSON.stringify(cut(text))}`)];
 }
 

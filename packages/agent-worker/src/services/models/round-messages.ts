@@ -1,15 +1,23 @@
+import type { Json } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ToolRound } from "../model.ts";
 
-/** A round as messages in the AI SDK's format. */
-export function messagesOf({ text, calls, results, failed = [], outputs = [], parts, reply }: ToolRound): ModelMessage[] {
+/** A round of `turn.generate` as messages in the AI SDK's format. Each result is JSON, as it has been since the first release. */
+export const messagesOf = (round: ToolRound): ModelMessage[] => messagesWith(round, () => "json");
+
+/** A round of an agent with instructions. A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens. */
+export const loopMessagesOf = (round: ToolRound): ModelMessage[] =>
+  messagesWith(round, (result) => (typeof result === "string" && result !== "" ? "text" : "json"));
+
+function messagesWith(round: ToolRound, typeOf: (result: Json) => "json" | "text"): ModelMessage[] {
+  const { text, calls, results, failed = [], outputs = [], parts, reply } = round;
   const said = [
     ...(text === "" ? [] : [{ type: "text", text }]),
     ...calls.map(({ id, name, input, sent = input }) => ({ type: "tool-call", toolCallId: id, toolName: name, input: sent })),
   ];
   const told = calls.map(({ id, name }, i) => {
     const value = results[i] ?? null;
-    const plain = { type: failed.includes(i) ? "error-json" : "json", value };
+    const plain = { type: failed.includes(i) ? `error-${typeOf(value)}` : typeOf(value), value };
     return { type: "tool-result", toolCallId: id, toolName: name, output: outputs[i] ?? plain };
   });
   const messages = [
