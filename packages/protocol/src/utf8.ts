@@ -3,10 +3,15 @@ declare const TextEncoder: new () => { encodeInto(text: string, into: Uint8Array
 
 export const utf8: InstanceType<typeof TextEncoder> = new TextEncoder();
 
+const BEYOND_ASCII = /[\u0080-\uffff]/;
+
 /** Length of a string in UTF-8 bytes. */
 export function utf8Length(text: string): number {
   let bytes = text.length;
-  for (let i = 0; i < text.length; i++) {
+  // The search is much faster than the loop, but slow to begin.
+  const first = bytes < 64 ? 0 : text.search(BEYOND_ASCII);
+  if (first === -1) return bytes;
+  for (let i = first; i < text.length; i++) {
     const code = text.charCodeAt(i);
     if (code < 0x80) continue;
     if (code < 0x800) bytes += 1;

@@ -48,7 +48,7 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
   const system = schema === undefined ? instructions : `${instructions}\n\n${askedFor(schema)}`;
   const specs = toolSpecs(tools);
   const described = await Promise.all(specs.map(describe));
-  const fixed = countTokens(system) + described.reduce((sum, { tokens }) => sum + tokens, 0);
+  const fixed = tokensOfSystem(definition, system) + described.reduce((sum, { tokens }) => sum + tokens, 0);
   const room = Math.max(contextTokens - fixed, Math.floor(contextTokens * ROOM_SHARE_MIN));
   const isLast = (dispatch.rounds ?? 0) + 1 >= roundsMax;
   const misfits = history.entries.length - 1 - history.entries.findLastIndex(({ round }) => round?.reply === undefined);
@@ -74,6 +74,17 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
     const plan: Plan = { request: key, ...(isLast ? { isLast } : {}), ...(isLast || misfits >= MISFITS_MAX ? { mustFit: true } : {}) };
     return { request: schema === undefined ? request : { ...request, schema, ...(isAskedAgain ? { isAskedAgain } : {}) }, plan };
   };
+}
+
+/** The last instructions of each agent. Most agents have the same ones in every round. */
+const counted = new WeakMap<AgentDefinition, { readonly system: string; readonly tokens: number }>();
+
+function tokensOfSystem(definition: AgentDefinition, system: string): number {
+  const last = counted.get(definition);
+  if (last?.system === system) return last.tokens;
+  const tokens = countTokens(system);
+  counted.set(definition, { system, tokens });
+  return tokens;
 }
 
 const digests = new WeakMap<object, string>();
