@@ -21,8 +21,10 @@ const isWhole = process.env["TRIAD_TEST_RELEASED"] !== undefined;
 const MORE: readonly (readonly [string, ...string[]])[] = isWhole
   ? [["released-a.tar.zst"], ["released-b9559bf-a.tar.zst"], ["released-833c77cc-a.tar.zst"]]
   : [["released-833c77cc-a.tar.zst", "--only", "dev"]];
+/** Its data is opened from beside the checkout. Two copies can't run at once, because they have stored the same port for their nats-server. */
+const doubled = existsSync(beside) ? `work-${isWhole ? "ebfefac" : "833c77cc"}.tar.zst` : undefined;
 /** Otherwise one archive of each release. */
-const opened = archives.filter((name) => isWhole || (name.startsWith("work-") && (!existsSync(beside) || !name.includes("833c77cc"))));
+const opened = archives.filter((name) => name !== doubled && (isWhole || name.startsWith("work-")));
 /** By the mark of their processes. */
 const checks = new Map<string, ChildProcess>();
 
