@@ -7,7 +7,7 @@
  */
 import { RecentPeak } from "./recent-peak.ts";
 
-const IDLE_PERIOD_MS = 50;
+const IDLE_PERIOD_MS = 100;
 /** A loop that works for more than this share of the time is busy. */
 const BUSY_SHARE = 0.2;
 

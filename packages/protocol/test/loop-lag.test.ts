@@ -30,10 +30,10 @@ function simulatedLoop(): { readonly lag: LoopLag; readonly ticks: number[]; wai
   return { lag, ticks, wait, block };
 }
 
-it("an idle loop is woken 20 times a second, and has no lag", () => {
+it("an idle loop is woken 10 times a second, and has no lag", () => {
   const { lag, ticks, wait } = simulatedLoop();
   wait(1_000);
-  expect([ticks.length, lag.recentMs()]).toEqual([20, 0]);
+  expect([ticks.length, lag.recentMs()]).toEqual([10, 0]);
 });
 
 it("a busy loop is looked at in the short period, so its many short pieces of work are no lag", () => {
@@ -51,7 +51,7 @@ it("a busy loop is looked at in the short period, so its many short pieces of wo
 });
 
 it.each([30, 300])("a block of %d ms in an idle loop is found, whenever it begins", (blockMs) => {
-  for (let offsetMs = 0; offsetMs < 50; offsetMs += 7) {
+  for (let offsetMs = 0; offsetMs < 100; offsetMs += 7) {
     const { lag, wait, block } = simulatedLoop();
     wait(500 + offsetMs);
     block(blockMs);

@@ -248,6 +248,20 @@ describe("the session of a worker", () => {
     expect([b.beats().at(-1)?.token, b.fenced()]).toEqual([8, 1]);
   });
 
+  test("sends half as many heartbeats after five seconds without work", async () => {
+    const b = bench(accepting(7));
+    b.session.start();
+    const beatsIn = async (ms: number): Promise<number> => {
+      const before = b.beats().length;
+      await b.clock.advance(ms);
+      return b.beats().length - before;
+    };
+    await b.clock.advance(1_000);
+    expect(await beatsIn(2_000)).toBe(8);
+    await b.clock.advance(3_000);
+    expect(await beatsIn(2_000)).toBe(4);
+  });
+
   test("sends no heartbeats while it is disconnected, and does not send them later", async () => {
     const b = bench(accepting(7));
     b.session.start();

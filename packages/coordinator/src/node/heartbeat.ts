@@ -12,6 +12,7 @@ import type { Replica } from "../leader/replica.ts";
 import { divergedState } from "../log/disk/diverged.ts";
 import type { RaftDriver } from "../log/driver/raft-driver.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
+import { schedulePass } from "../passes.ts";
 import { NONE } from "../raft/types.ts";
 import { tripleBytes } from "../rules/state/triple-bytes.ts";
 import { noteLog } from "./log-upkeep.ts";
@@ -21,6 +22,8 @@ import type { Parts } from "./parts.ts";
 const LAST_STATUS_MS = 10;
 
 export interface HeartbeatPorts {
+  /** Sets the timer of the next beat. The returned function cancels it. */
+  readonly schedule: (beat: () => void) => () => void;
   readonly status: () => CoordinatorStatus;
   readonly publish: (status: CoordinatorStatus) => void;
   /** Updates the gauges and the history. */
@@ -42,7 +45,9 @@ export interface HeartbeatPorts {
 export function runHeartbeat(ports: HeartbeatPorts): () => void {
   /** The status of the last beat, if that was published. */
   let published: string | undefined;
-  const timer = setInterval(() => {
+  let cancel = (): void => undefined;
+  const beat = (): void => {
+    cancel = ports.schedule(beat);
     const now = ports.status();
     const news = JSON.stringify({ ...now, clockMs: 0 });
     published = news === published ? undefined : news;
@@ -53,12 +58,13 @@ export function runHeartbeat(ports: HeartbeatPorts): () => void {
     const checkpoints = ports.checkpoints();
     ports.differed(ports.knowledge.newDifferences(checkpoints));
     if (!ports.knowledge.divergesFromMajority(checkpoints)) return;
-    clearInterval(timer);
+    cancel();
     const diverged = ports.markDiverged();
     ports.leaveConsensus(); // Follows B1.
     setTimeout(() => ports.onFatal(diverged), LAST_STATUS_MS);
-  }, limits.HEARTBEAT_MS);
-  return () => clearInterval(timer);
+  };
+  cancel = ports.schedule(beat);
+  return () => cancel();
 }
 
 /** Connects the heartbeat to the parts of a coordinator. */
@@ -74,6 +80,7 @@ export function startHeartbeat(
   const history = new HistoryKeeper({ state: store, replica, view: () => knowledge.view() });
   return runHeartbeat({
     ...{ status, knowledge, levels, onFatal },
+    schedule: (beat) => schedulePass(clock, limits.HEARTBEAT_MS, beat).cancel,
     seek: () => seek(driver.status().leader !== NONE, clock.monotonicMs()),
     publish: (now) => messenger.publishStatus(now),
     note: ({ commitIndex, term }) => {

@@ -1,7 +1,10 @@
 /** Implements the Clock port with Node's timers. */
 import type { Clock, NextPass } from "../ports.ts";
 
-/** Shared passes run at the multiples of this time. It counts from the start of the process, so the coordinators do not tick at the same moments. */
+/**
+ * A shared pass runs at the multiples of its period, which is a multiple of this time. They count from the start of the process, so the coordinators do not tick
+ * at the same moments.
+ */
 const PASS_GRID_MS = 50;
 
 export class NodeClock implements Clock {
@@ -23,7 +26,7 @@ export class NodeClock implements Clock {
 
   sharePass(periodMs: number, fromMs: number, run: () => void): NextPass | undefined {
     if (periodMs % PASS_GRID_MS !== 0) return undefined;
-    const dueMs = Math.round((fromMs + periodMs) / PASS_GRID_MS) * PASS_GRID_MS;
+    const dueMs = Math.floor((fromMs + periodMs + PASS_GRID_MS / 2) / periodMs) * periodMs;
     const fire = (): void => {
       this.passes.delete(dueMs);
       runEach(shared.runs);

@@ -236,7 +236,7 @@ describe("the Raft driver", () => {
     target.run(1000);
     const leader = target.leader();
     const { term, commitIndex } = leader.driver.status();
-    const disturbances = [() => leader.driver.propose(bytes("a")), () => leader.process.pauseUntil(target.queue.nowMs + 120)];
+    const disturbances = [() => leader.driver.propose(bytes("a")), () => leader.process.pauseUntil(target.queue.nowMs + 130)];
     for (const [n, disturb] of disturbances.entries()) {
       target.run(6000);
       expect(framesInASecond()).toBe(40);
@@ -251,6 +251,20 @@ describe("the Raft driver", () => {
       expect(framesInASecond()).toBe(80);
     }
     expect(leader.driver.status()).toMatchObject({ term, role: "StateLeader" });
+  });
+
+  it.each([0, 20, 40, 60, 80])("begins an election after a calm time as soon as otherwise: %d ms after a beat", (offsetMs) => {
+    const target = cluster();
+    target.run(8000 + offsetMs);
+    const followers = followersOf(target);
+    const { term } = target.leader().driver.status();
+    const roles = (): readonly string[] => followers.map(({ driver }) => driver.status().role);
+    target.leader().process.pauseUntil(Number.MAX_SAFE_INTEGER);
+    // The last heartbeat is up to 100 ms old, and the timeout is 6 to 11 ticks.
+    target.run(150);
+    expect(roles()).toEqual(["StateFollower", "StateFollower"]);
+    target.run(420);
+    expect(Math.max(...followers.map(({ driver }) => driver.status().term))).toBe(term + 1);
   });
 
   it("counts and drops damaged frames and frames from unknown senders", () => {

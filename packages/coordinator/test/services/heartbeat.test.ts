@@ -11,6 +11,10 @@ function beating(differences: readonly number[], divergesAt: number, commitIndex
   const done: string[] = [];
   let looks = 0;
   const stop = runHeartbeat({
+    schedule(beat) {
+      const timer = setTimeout(beat, limits.HEARTBEAT_MS);
+      return () => clearTimeout(timer);
+    },
     status: () => ({ kind: "status", id: "c1", clockMs: Date.now(), commitIndex: commitIndexAt(looks) }) as CoordinatorStatus,
     publish: () => done.push("status"),
     note: () => undefined,

@@ -83,6 +83,8 @@ export class WorkerSession {
   private otherTeamSinceMs: number | undefined;
   private echo = { term: 0, no: 0 };
   private unsubscribe: (() => void) | undefined;
+  /** Heartbeats in a row without a step, and without a dispatch before them. */
+  private idleBeats = 0;
   private cancelBeat: (() => void) | undefined;
   private beatIsDue = false;
   private closed = false;
@@ -281,6 +283,7 @@ export class WorkerSession {
 
   /** W2 */
   private heardNumber(term: number, no: number): void {
+    this.idleBeats = 0;
     if (term > this.echo.term) this.echo = { term, no };
     else if (term === this.echo.term && no > this.echo.no) this.echo = { term, no };
   }
@@ -306,10 +309,13 @@ export class WorkerSession {
       };
       bus.publish(this.subjects.heartbeat(worker), heartbeat);
     }
-    this.cancelBeat = clock.schedule(limits.HEARTBEAT_MS, () => this.beat());
+    this.idleBeats = bus.connected && pool.inFlight === 0 && this.standing.kind !== "registering" ? this.idleBeats + 1 : 0;
+    this.cancelBeat = clock.schedule((this.idleBeats > IDLE_BEATS ? 2 : 1) * limits.HEARTBEAT_MS, () => this.beat());
   }
 }
 
+/** After five seconds without work, a worker sends half as many heartbeats. Each one wakes all coordinators. */
+const IDLE_BEATS = 20;
 /** How long a drain waits for a cluster that does not answer: to be told of the drain, and of the leaving. */
 const TELL_MS = 2_000;
 const LEAVE_MS = 1_000;

@@ -8,6 +8,7 @@ import { SharedPlaces } from "../../api/http/shared-places.ts";
 import type { Metrics } from "../../api/metrics/metrics.ts";
 import type { Commands } from "../../api/requests/commands.ts";
 import type { Replica } from "../../leader/replica.ts";
+import { schedulePass } from "../../passes.ts";
 import type { Clock, HistoryReader, Sha256 } from "../../ports.ts";
 import { keys } from "../../rules/state/keys.ts";
 import { OWN_ADDRESS } from "../../rules/state/outbox-records.ts";
@@ -92,11 +93,11 @@ export class Webhooks {
   }
 
   private schedule(): void {
-    this.cancel = this.parts.clock.schedule(PASS_MS, () => {
+    this.cancel = schedulePass(this.parts.clock, PASS_MS, () => {
       if (this.parts.replica.leads) this.pass();
       else this.forget();
       this.schedule();
-    });
+    }).cancel;
   }
 
   private pass(): void {
