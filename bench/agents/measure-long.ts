@@ -1,6 +1,6 @@
 /** One task of thousands of rounds in Triad: whether late rounds cost more, its memory, how fast it can be read, and how fast it goes on after `kill -9`. */
 import { randomUUID } from "node:crypto";
-import { rmSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { anonymousMib } from "../shared/processes.ts";
 import { median } from "../shared/statistics.ts";
@@ -11,7 +11,7 @@ import type { Figures, Stage } from "./trial.ts";
 
 /** Rounds are compared in groups of this size. It is a multiple of the distances between approvals and between large files. */
 export const HUNDRED = 100;
-const REPEATS = 3;
+const REPEATS = 7;
 const READ_MS_MAX = 10_000;
 /** If the rounds take more than this share of the time limit, the task ends at the next full hundred. */
 const ROUNDS_SHARE = 0.8;
@@ -31,8 +31,10 @@ function workUntilHeld({ model }: Stage, task: LongTask, onRequest?: () => void)
   });
 }
 
-/** Starts with empty data. Returns the times until the system is ready, and until a new task has reached the model. */
+/** Starts with empty data, while the task's data is put aside. Returns the times until the system is ready, and until a new task has reached the model. */
 async function bareStart(stage: Stage<TriadSystem>): Promise<readonly [number, number]> {
+  const [data, aside] = [join(stage.folder, "data"), join(stage.folder, "aside")];
+  renameSync(data, aside);
   const asked = workUntilHeld(stage, new LongTask(0));
   const from = performance.now();
   await stage.system.start();
@@ -40,13 +42,22 @@ async function bareStart(stage: Stage<TriadSystem>): Promise<readonly [number, n
   await stage.system.submit(message());
   const askedMs = (await asked) - from;
   await stage.system.kill();
-  rmSync(join(stage.folder, "data"), { recursive: true });
+  rmSync(data, { recursive: true });
+  renameSync(aside, data);
   return [readyMs, askedMs];
 }
 
-/** Kills the system while the task waits for the model. Returns the time from the new start until the model is asked again. */
-async function resumeMs(stage: Stage<TriadSystem>, task: LongTask): Promise<number> {
+interface Restart {
+  readonly bareMs: number;
+  /** Beyond the bare start. */
+  readonly newTaskMs: number;
+  readonly killedTaskMs: number;
+}
+
+/** Kills the system while the task waits for the model. A bare start comes right before the new one, because a machine's speed changes within minutes. */
+async function restart(stage: Stage<TriadSystem>, task: LongTask): Promise<Restart> {
   await stage.system.kill();
+  const [bareMs, askedMs] = await bareStart(stage);
   task.rounds++;
   let askedAt: number | undefined;
   const held = workUntilHeld(stage, task, () => {
@@ -55,7 +66,7 @@ async function resumeMs(stage: Stage<TriadSystem>, task: LongTask): Promise<numb
   const from = performance.now();
   await stage.system.start();
   await held;
-  return (askedAt ?? Number.NaN) - from;
+  return { bareMs, newTaskMs: askedMs - bareMs, killedTaskMs: (askedAt ?? Number.NaN) - from - bareMs };
 }
 
 async function readFigures(name: string, url: string): Promise<Figures> {
@@ -98,9 +109,6 @@ async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<Worked> 
 
 export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
   const { system, model, size, say } = stage;
-  say("bare starts");
-  const starts: (readonly [number, number])[] = [];
-  for (let n = 0; n < REPEATS; n++) starts.push(await bareStart(stage));
   await system.start();
   say(`${size} rounds`);
   const task = new LongTask(size);
@@ -118,19 +126,18 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
     ...(await readFigures("the running task's view", url)),
   };
   say("kill -9");
-  const resumes: number[] = [];
-  for (let n = 0; n < REPEATS; n++) resumes.push(await resumeMs(stage, task));
+  const restarts: Restart[] = [];
+  for (let n = 0; n < REPEATS; n++) restarts.push(await restart(stage, task));
   await system.kill();
   model.script = (request) => task.reply(request);
   await system.start();
   const { status } = await askJson<{ readonly status: string }>(`${url}?wait=30s`);
   if (status !== "completed") throw new Error(`after the kills, the task is ${status}`);
-  const readyMs = median(starts.map(([ms]) => ms));
   return {
     ...ofRounds,
-    "ms of a bare start": readyMs,
-    "ms beyond it until a new task asks the model": median(starts.map(([, ms]) => ms)) - readyMs,
-    "ms beyond it until the killed task asks the model": median(resumes) - readyMs,
+    "ms of a bare start": median(restarts.map(({ bareMs }) => bareMs)),
+    "ms beyond it until a new task asks the model": median(restarts.map(({ newTaskMs }) => newTaskMs)),
+    "ms beyond it until the killed task asks the model": median(restarts.map(({ killedTaskMs }) => killedTaskMs)),
     ...(await readFigures("all events", `${url}/events`)),
     ...(await readFigures("all parts", `${url}/parts`)),
     "peak MiB after these reads": system.usage().peakMib,

@@ -5,7 +5,11 @@ import { compileCacheFolder } from "./compile-cache.ts";
 import { watchReaders } from "./readers.ts";
 
 const folder = process.env.NODE_COMPILE_CACHE === undefined ? compileCacheFolder() : undefined;
-if (folder !== undefined) enableCompileCache(folder);
+if (folder !== undefined) {
+  enableCompileCache(folder);
+  // Threads and further processes read it from here.
+  process.env.NODE_COMPILE_CACHE = folder;
+}
 
 watchReaders();
 const { runCli } = await import("./program.ts");

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { isErrorCode, TriadError } from "@triad/protocol/words";
 import { TEAM_WARNING } from "../commands/check-team.ts";
-import { compileCacheFolder, ENTRY_FILE } from "../compile-cache.ts";
+import { ENTRY_FILE } from "../compile-cache.ts";
 import { note } from "../output.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 
@@ -15,10 +15,8 @@ const TEAM_ERROR_CHARACTERS_MAX = 8_192;
 
 /** @throws TriadError with what is wrong with the team. */
 export async function checkTeam(team: string): Promise<KeptVersion> {
-  const cache = compileCacheFolder();
   const child = spawn(process.execPath, [ENTRY_FILE, "check-team", team], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
-    env: { ...process.env, ...(cache === undefined || process.env.NODE_COMPILE_CACHE !== undefined ? {} : { NODE_COMPILE_CACHE: cache }) },
     timeout: TEAM_LOAD_MS,
     killSignal: "SIGKILL",
   });

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { compileCacheFolder, ENTRY_FILE } from "../compile-cache.ts";
+import { ENTRY_FILE } from "../compile-cache.ts";
 import { type ChildKind, type ChildSpec, STOP_MS } from "../supervisor/child-spec.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { type Joiner, readJoiners } from "./joiners.ts";
@@ -43,10 +43,8 @@ function heapFlags(): readonly string[] {
 }
 
 function nodeEnvironment(plan: ClusterPlan, role: "coordinator" | "worker"): Record<string, string> {
-  const cache = compileCacheFolder();
   return markedEnvironment(plan.identity.cluster, role, {
     TRIAD_NATS_URL: natsUrlFor(plan, role),
-    ...(cache === undefined || process.env.NODE_COMPILE_CACHE !== undefined ? {} : { NODE_COMPILE_CACHE: cache }),
   });
 }
 
