@@ -9,6 +9,9 @@ const TRIES_MAX = 500;
 const LANES = 8;
 const WIDTH = Math.floor((HIGHEST - LOWEST) / LANES);
 
+/** A port that was given out looks free until its server has started, and again while that restarts. So none is given out twice. */
+const given = new Set<number>();
+
 function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
@@ -22,8 +25,10 @@ export async function freePorts(count = 1): Promise<number> {
   const lowest = LOWEST + (Number(process.env["VITEST_POOL_ID"] ?? 0) % LANES) * WIDTH;
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const base = lowest + Math.floor(Math.random() * (WIDTH - count));
-    const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(base + i)));
-    if (free.every(Boolean)) return base;
+    const ports = Array.from({ length: count }, (_, i) => base + i);
+    if (ports.some((port) => given.has(port))) continue;
+    for (const port of ports) given.add(port);
+    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return base;
   }
   throw new Error(`no ${count} free ports in a row`);
 }
