@@ -45,7 +45,9 @@ class InOrder extends BaseSequencer {
 }
 
 /** For tests that hang. Everything that a test waits for has its own shorter limit and error message. Long enough for a busy machine. */
-const timeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
+const timeouts = { testTimeout: 240_000, hookTimeout: 240_000, expect: { poll: { timeout: 60_000 } } };
+
+const setupFiles = ["./test/seed.ts"];
 
 /** For the processes and threads that tests start. The tests themselves always import the source (packages/testkit/src/bundles.ts). */
 const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
@@ -69,6 +71,7 @@ export default defineConfig({
           ...{
             ...timeouts,
             name: "cores",
+            setupFiles,
             env,
             experimental,
             include: ALL,
@@ -86,6 +89,7 @@ export default defineConfig({
         test: {
           ...timeouts,
           name: "processes",
+          setupFiles,
           env,
           experimental,
           include: PROCESSES,

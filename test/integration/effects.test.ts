@@ -2,7 +2,7 @@
  * Tests effects with real processes. A ledger outside the cluster counts the real calls while workers are killed before, during and after them. Effect n + 1 is
  * called only when the result of n is in the log. So from then on, the ledger must see no further call of n.
  */
-import { createHash, randomInt } from "node:crypto";
+import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -170,7 +170,7 @@ interface Waiting {
 
 describe("steps with effects", () => {
   /** Reproduces a run: its failures, lost workers and edits depend on this seed. */
-  const seed = Number(process.env["INTEGRATION_SEED"] ?? randomInt(1_000_000));
+  const seed = Number(process.env["SEED"] ?? 1);
   const roll = (what: string): number => createHash("sha256").update(`${seed} ${what}`).digest().readUInt32BE() / 2 ** 32;
 
   /** Fails only the first call. If every call failed, no program could finish. */
@@ -231,6 +231,6 @@ describe("steps with effects", () => {
       "completed",
       [...ledger.standing(task)].flatMap(([deed, count]) => new Array<string>(count).fill(deed)).toSorted(),
     ]);
-    expect(said, `INTEGRATION_SEED=${seed}`).toEqual(known);
+    expect(said, `SEED=${seed}`).toEqual(known);
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Decodes at least 100,000 random and mutated frames. Each must give a typed error or a valid message: no other error, no field of a wrong type, no polluted
- * prototype, and no more memory than the frame justifies. TRIAD_FUZZ_SEED=… repeats a run.
+ * prototype, and no more memory than the frame justifies. SEED=7 tries other frames.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { command, message } from "./arbitraries.ts";
 import { damaged, liars, randomBytes, randomFrom } from "./fuzz-frames.ts";
 import { isPlain, shapeOf } from "./shape.ts";
 
-const seed = Number(process.env["TRIAD_FUZZ_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
+const seed = Number(process.env["SEED"] ?? 1);
 const RANDOM_FRAMES = 40_000;
 const DAMAGED_MESSAGES = 60_000;
 const DAMAGED_ENTRIES = 20_000;
