@@ -74,6 +74,8 @@ it("a question and an end are told until they are accepted, also after a restart
   status = 204;
   await using triad = await start();
   await eventually("it comes again", async () => hooks.filter(({ id }) => id === refused?.id).length > 1);
+  // The refused webhook may be that of an earlier task.
+  await eventually("the last task asks", async () => (await triad.client.task(asked)).status === "waiting");
   await triad.client.answer(asked, "blue");
   await eventually("the end is told", async () =>
     hooks.some(({ body }) => body.type === "task.completed" && body.data.output === "heard blue"),
@@ -106,7 +108,7 @@ it("a space gets its own webhooks with its own secret, and each says what was th
   await reached("completed");
   const metrics = async (): Promise<string> => (await fetch(`${triad.url}/metrics`)).text();
   await eventually("all are refused", async () => (await metrics()).includes("triad_webhooks_pending 3"));
-  await eventually("that is counted", async () => /triad_webhooks_total\{outcome="refused"\} [3-9]/.test(await metrics()));
+  await eventually("that is counted", async () => /triad_webhooks_total\{outcome="refused"\} (?:[3-9]|\d\d)/.test(await metrics()));
   hooks.length = 0;
   status = 204;
   await eventually("all are accepted", async () => (await metrics()).includes("triad_webhooks_pending 0"));

@@ -203,12 +203,12 @@ describe("an openai-compatible model", () => {
   });
 
   test("fails if a stream breaks off, and does not return part of an answer", async () => {
+    let open: ServerResponse | undefined;
     handler = (_call, response) => {
-      response.writeHead(200, { "content-type": "text/event-stream" });
+      open = response.writeHead(200, { "content-type": "text/event-stream" });
       response.write(chunk({ choices: [{ index: 0, delta: { content: "hi" } }] }));
-      setTimeout(() => response.destroy(), 20);
     };
-    await expect((await compatible()).stream(request, never, () => undefined)).rejects.toMatchObject({
+    await expect((await compatible()).stream(request, never, () => void open?.destroy())).rejects.toMatchObject({
       code: "TRIAD_MODEL_FAILED",
       message: expect.stringMatching(/the answer broke off or cannot be read: .*closed/),
       details: { retryable: true },

@@ -1,5 +1,6 @@
 /** Tests `triad dev` as a user sees it: one process, answers, reloading a saved team, and the data that survives a kill. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -32,8 +33,8 @@ beforeAll(async () => {
   writeFileSync(join(folder, ".env"), "COMMA=,\nTRIAD_API_TOKEN=not-for-a-trial\n");
   write("Hello");
 });
-afterAll(() => {
-  for (const child of running) child.kill("SIGKILL");
+afterAll(async () => {
+  for (const child of running) if (child.kill("SIGKILL")) await once(child, "exit");
   for (const path of [folder, compiled]) rmSync(path, { recursive: true, force: true });
 });
 

@@ -66,7 +66,7 @@ beforeAll(async () => {
   bad = await ask("The kettle of order 1 is broken.", "c-1@acme");
   await triad.client.feedback(bad, { quality: 0.1 });
   seen.shop = 0;
-}, 60_000);
+});
 
 afterAll(async () => {
   await triad?.close();
@@ -97,7 +97,7 @@ it("an unchanged team repeats every task and pays nothing, and a worse one fails
   const worse = await run("npx triad replay next.ts");
   expect(worse.out).toMatch(/other actions +12\nwanted: 0\.96 -> 0\.00, .*, worse \(0 up, 12 down, of 13\)/);
   expect([worse.code, seen.shop]).toEqual([1, 0]);
-}, 60_000);
+});
 
 it("the page leads from a bad rating to a variant in production", async () => {
   const left = [...commands];
@@ -121,7 +121,7 @@ it("the page leads from a bad rating to a variant in production", async () => {
   write("team.ts", team.replace("  agents:", `  ${told('variants: { careful: { add: "Ask before you refund." } },')}\n  agents:`));
   expect(await next()).toBe(report);
   await triad.reload();
-  await expect.poll(async () => (await triad.client.variants()).length, { timeout: 20_000 }).toBe(1);
+  await expect.poll(async () => (await triad.client.variants()).length).toBe(1);
   expect(await next()).toContain("careful");
   expect([left, seen.shop]).toEqual([[], 0]);
-}, 120_000);
+});
