@@ -1,6 +1,7 @@
 /** Endpoints that behave in ways the AI SDK does not expect. They are simulated by a server on loopback. */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { gzipSync } from "node:zlib";
 import { freePorts } from "@triad/testkit";
 import { generateText, Output } from "ai";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
@@ -13,6 +14,7 @@ interface Reply {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly text: string;
+  readonly isZipped?: true;
   readonly afterMs?: number;
 }
 
@@ -30,8 +32,9 @@ beforeAll(async () => {
     for await (const piece of incoming) pieces.push(piece as Buffer);
     const body = JSON.parse(Buffer.concat(pieces).toString()) as (typeof bodies)[number];
     bodies.push(body);
-    const { status = 200, headers = {}, text, afterMs = 0 } = reply(body, incoming.url ?? "");
-    setTimeout(() => response.writeHead(status, { "content-type": "application/json", ...headers }).end(text), afterMs);
+    const { status = 200, headers = {}, text, isZipped, afterMs = 0 } = reply(body, incoming.url ?? "");
+    const sent = isZipped ? gzipSync(text) : text;
+    setTimeout(() => response.writeHead(status, { "content-type": "application/json", ...headers }).end(sent), afterMs);
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   base = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
@@ -303,6 +306,12 @@ describe("an endpoint that returns something other than an answer", () => {
         : { text: said({ content: "here" }) };
     expect((await ask()).text).toBe("here");
   });
+});
+
+test("a stream may be compressed", async () => {
+  const { headers, text } = streamed({ content: "Packed." });
+  reply = () => ({ headers: { ...headers, "content-encoding": "gzip" }, text, isZipped: true });
+  expect((await ask({}, true)).text).toBe("Packed.");
 });
 
 test("a streamed request goes through a `fetch` that a test has replaced", async () => {

@@ -2,6 +2,8 @@
  * Asks for a streamed answer with undici's `request`. `fetch` would copy the prompt and pass both directions through web streams, which costs processor time
  * in every round. Both use the same dispatcher, and so the same proxy.
  */
+import { pipeline, type Readable, type Transform } from "node:stream";
+import { createBrotliDecompress, createUnzip } from "node:zlib";
 import { request } from "undici";
 import type { BytesReader } from "./chat-stream.ts";
 
@@ -13,6 +15,12 @@ export interface Answered {
   response(): Response;
 }
 
+/** Some gateways compress although they are asked not to. */
+const UNPACKERS = new Map<string, () => Transform>([
+  ["gzip", createUnzip],
+  ["deflate", createUnzip],
+  ["br", createBrotliDecompress],
+]);
 const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
 
 /** Follows no redirect. @throws the errors of `fetch` */
@@ -31,7 +39,10 @@ async function lightPost(url: string, text: string, init: RequestInit): Promise<
   const answer = await request(url, { method: "POST", headers: asked, body: text, signal }).catch((cause: unknown) => {
     throw signal?.aborted === true ? signal.reason : new TypeError("fetch failed", { cause });
   });
-  const { statusCode: status, body } = answer;
+  const { statusCode: status } = answer;
+  const unpack = UNPACKERS.get(String(answer.headers["content-encoding"]).toLowerCase());
+  // The pipeline passes an error on to its last stream.
+  const body: Readable = unpack === undefined ? answer.body : pipeline(answer.body, unpack(), () => undefined);
   // Whoever reads the body gets its error. Without a listener, an error before the first read would end the thread.
   body.on("error", () => undefined);
   const headers = new Headers(Object.entries(answer.headers).map(([name, value]) => [name, String(value)]));
