@@ -72,6 +72,10 @@ const DUE_MAX = 256;
 export class SpaceTimers {
   private readonly spaces = new Map<string, TimerQueue>();
 
+  get isEmpty(): boolean {
+    return this.spaces.size === 0;
+  }
+
   clear(): void {
     this.spaces.clear();
   }

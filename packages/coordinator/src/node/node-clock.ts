@@ -6,6 +6,8 @@ import type { Clock, NextPass } from "../ports.ts";
  * at the same moments.
  */
 const PASS_GRID_MS = 50;
+/** A longer time is a pause, which must not end early. */
+const SHARED_MS_MAX = 1_000;
 
 export class NodeClock implements Clock {
   private due: (() => void)[] = [];
@@ -25,7 +27,7 @@ export class NodeClock implements Clock {
   }
 
   sharePass(periodMs: number, fromMs: number, run: () => void): NextPass | undefined {
-    if (periodMs % PASS_GRID_MS !== 0) return undefined;
+    if (periodMs % PASS_GRID_MS !== 0 || periodMs > SHARED_MS_MAX) return undefined;
     const dueMs = Math.floor((fromMs + periodMs + PASS_GRID_MS / 2) / periodMs) * periodMs;
     const fire = (): void => {
       this.passes.delete(dueMs);
