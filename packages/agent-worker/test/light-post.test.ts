@@ -34,7 +34,7 @@ test("an abort within the answer ends a read that waits", async () => {
 test.each(["identity", "gzip"])("a reader that gives up closes the connection: %s", async (encoding) => {
   const { answer, response } = await exchange();
   response.writeHead(200, { "content-encoding": encoding }).flushHeaders();
-  await (await answer).reader()?.cancel();
+  await (await answer).reader()?.cancel(undefined);
   await once(response, "close");
   expect(response.writableEnded).toBe(false);
 });

@@ -1,18 +1,98 @@
-/** Forwarding commands to the leader from another coordinator. */
-import { FEATURE_LEVEL } from "@triad/protocol";
-import { expect, it } from "vitest";
+/** How a command reaches the leader, and what happens if the leader is slow. */
+import { type CommandResult, FEATURE_LEVEL } from "@triad/protocol";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { LeaderClient } from "../../src/api/requests/leader-client.ts";
+import { ProposalQueue } from "../../src/leader/proposal-queue.ts";
+import { NodeClock } from "../../src/node/node-clock.ts";
 import type { ForwardOutcome } from "../../src/ports.ts";
 import { openTask } from "../state/memory-state.ts";
 
-it("a command that the leader can't read is refused at once as a bad request", async () => {
-  const refused: ForwardOutcome = { kind: "refused", code: "TRIAD_FRAME_INVALID", message: "frame refused" };
+const APPLIED: CommandResult = { outcome: "ok" };
+const RESULTS: ForwardOutcome = { kind: "results", results: [APPLIED] };
+const never = <T>(): Promise<T> => new Promise(() => undefined);
+const after = <T>(ms: number, value: T): Promise<T> => new Promise((resolve) => setTimeout(resolve, ms, value));
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+interface Scene {
+  /** Answers the nth try. */
+  readonly forward?: (n: number, leader: string) => Promise<ForwardOutcome>;
+  /** If it is given, this coordinator leads. */
+  readonly propose?: () => Promise<CommandResult>;
+  readonly growsUntilMs?: number;
+  readonly leaderAt?: (ms: number) => string;
+}
+
+async function proposeIn({ forward = never, propose, growsUntilMs = Number.POSITIVE_INFINITY, leaderAt = () => "c1" }: Scene) {
+  const startMs = performance.now();
+  const ms = (): number => performance.now() - startMs;
+  let tries = 0;
   const client = new LeaderClient({
     self: "c2",
     levels: { refusal: () => undefined },
-    clock: { monotonicMs: () => 0, wallMs: () => 0, schedule: () => () => undefined, soon: () => undefined },
-    messenger: { connected: true, forward: () => Promise.resolve(refused) },
-    replica: { leads: false, leader: "c1", level: FEATURE_LEVEL, propose: () => Promise.reject(new Error("it does not lead")) },
+    clock: new NodeClock(),
+    messenger: { connected: true, forward: (leader) => forward(++tries, leader) },
+    replica: {
+      ...{ leads: propose !== undefined, level: FEATURE_LEVEL, propose: propose ?? never },
+      get leader() {
+        return leaderAt(ms());
+      },
+      get appliedIndex() {
+        return Math.min(ms(), growsUntilMs);
+      },
+    },
   });
-  expect(await client.propose(openTask("t"))).toMatchObject({ outcome: "refused", code: "TRIAD_BAD_REQUEST" });
+  const ended = client
+    .propose(openTask("t"))
+    .catch((error: unknown) => error)
+    .then((result) => ({ result, ms: ms(), tries }));
+  await vi.runAllTimersAsync();
+  return ended;
+}
+
+it("a command that the leader can't read is refused at once as a bad request", async () => {
+  const forward = async (): Promise<ForwardOutcome> => ({ kind: "refused", code: "TRIAD_FRAME_INVALID", message: "frame refused" });
+  expect(await proposeIn({ forward })).toMatchObject({ result: { outcome: "refused", code: "TRIAD_BAD_REQUEST" }, ms: 0 });
+});
+
+it("the answer of a busy leader is awaited, here and at another coordinator", async () => {
+  expect(await proposeIn({ propose: () => after(6_000, APPLIED) })).toEqual({ result: APPLIED, ms: 6_000, tries: 0 });
+  expect(await proposeIn({ forward: () => after(6_000, RESULTS) })).toEqual({ result: APPLIED, ms: 6_000, tries: 4 });
+});
+
+it("a command that the bus has lost is sent again", async () => {
+  expect(await proposeIn({ forward: (n) => (n === 1 ? never() : after(0, RESULTS)) })).toMatchObject({ result: APPLIED, tries: 2 });
+});
+
+it("only the first try can be refused as too many, because the leader may have taken it", async () => {
+  const overloaded: ForwardOutcome = { kind: "refused", code: "TRIAD_OVERLOADED", message: "too many" };
+  expect((await proposeIn({ forward: async () => overloaded })).result).toMatchObject({ code: "TRIAD_OVERLOADED" });
+  expect((await proposeIn({ forward: (n) => (n === 1 ? after(3_000, RESULTS) : after(0, overloaded)) })).result).toEqual(APPLIED);
+});
+
+it("a new leader is asked without waiting for the old one", async () => {
+  const forward: Scene["forward"] = (_, leader) => (leader === "c3" ? after(0, RESULTS) : never());
+  const { result, ms } = await proposeIn({ forward, leaderAt: (atMs) => (atMs < 400 ? "c1" : "c3") });
+  expect(result).toEqual(APPLIED);
+  expect(ms).toBeLessThan(1_000);
+});
+
+it("the outcome is unknown after 2 s if the log stands still, and after 8 s if it grows", async () => {
+  const code = "TRIAD_UNKNOWN_OUTCOME";
+  expect(await proposeIn({ growsUntilMs: 0 })).toMatchObject({ result: { code, message: expect.stringContaining("lost") }, ms: 2_000 });
+  expect(await proposeIn({})).toMatchObject({ result: { code, message: expect.stringContaining("at work") }, ms: 8_400 });
+});
+
+it("a leader that is 2 s behind refuses new tasks, and takes other commands", async () => {
+  const clock = Object.assign(new NodeClock(), { soon: () => undefined });
+  const queue = new ProposalQueue({ clock, leads: () => true } as never);
+  const outcomeOf = (command: Parameters<typeof queue.propose>[0]): Promise<unknown> =>
+    Promise.race([queue.propose(command).catch(({ reason }) => reason), Promise.resolve().then(() => "waits")]);
+  expect(await outcomeOf(openTask("t1"))).toBe("waits");
+  vi.advanceTimersByTime(2_000);
+  expect(await outcomeOf(openTask("t2"))).toBe("waits");
+  vi.advanceTimersByTime(1);
+  expect(await outcomeOf(openTask("t3"))).toBe("busy");
+  expect(await outcomeOf({ type: "CancelTask", task: "t1" } as never)).toBe("waits");
 });
