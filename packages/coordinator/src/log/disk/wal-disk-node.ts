@@ -50,8 +50,8 @@ class NodeDiskFile implements DiskFile {
     }
   }
 
-  read(position: number, length: number): Uint8Array {
-    const bytes = new Uint8Array(length);
+  read(position: number, length: number, spare?: Uint8Array): Uint8Array {
+    const bytes = spare !== undefined && spare.length >= length ? spare.subarray(0, length) : new Uint8Array(length);
     let filled = 0;
     while (filled < length) {
       const count = readSync(this.#descriptor, bytes, filled, length - filled, position + filled);

@@ -6,8 +6,8 @@
 export interface DiskFile {
   /** Writes all of `bytes` at `position`, or throws. The bytes are durable only after a flush that began later has ended. */
   write(position: number, bytes: Uint8Array): void;
-  /** Reads up to `length` bytes from `position`. Returns fewer only at the end of the file. */
-  read(position: number, length: number): Uint8Array;
+  /** Reads up to `length` bytes from `position`. Returns fewer only at the end of the file. The result may be a part of `spare`. */
+  read(position: number, length: number, spare?: Uint8Array): Uint8Array;
   size(): number;
   /** Flushes data and size. `done` is called in a later iteration of the event loop. */
   fdatasync(done: (error: Error | null) => void): void;

@@ -24,7 +24,7 @@ export interface OfflineLog {
 }
 
 export function readLog(folder: string, disk: Disk = new NodeDisk()): OfflineLog {
-  const replay = new LogReplay(new EntryWindow(0));
+  const replay = new LogReplay(new EntryWindow(0), Number.POSITIVE_INFINITY);
   recoverLog(disk, folder, replay.visit);
   replay.assertSound(folder);
   const { firstIndex, lastIndex, lastTerm } = replay.terms;

@@ -37,7 +37,7 @@ export interface RecoveredLog {
   readonly dirtyTail: boolean;
 }
 
-/** Called for each record of every complete batch, in order. Returns a problem if the record does not fit the log so far. */
+/** Called for each record of every complete batch, in order. Returns a problem if the record does not fit the log so far. Its payload is valid only during the call. */
 export type RecordVisitor = (
   record: WalRecord,
   segment: number,
@@ -61,10 +61,10 @@ interface Stop {
   readonly reason: string;
 }
 
-function readSegment(disk: Disk, path: string): Uint8Array {
+function readSegment(disk: Disk, path: string, spare?: Uint8Array): Uint8Array {
   const file = disk.open(path, "read");
   try {
-    return file.read(0, file.size());
+    return file.read(0, file.size(), spare);
   } finally {
     file.close();
   }
@@ -205,8 +205,10 @@ export function recoverLog(disk: Disk, folder: string, visit: RecordVisitor): Re
   }
   // Segments with bytes other than zero after the chain. They are read a second time. An undamaged log has none.
   const unreached: { readonly segment: number; readonly from: number }[] = [];
+  // Fresh memory for each file would take longer than reading it.
+  let bytes: Uint8Array | undefined;
   for (const segment of segments) {
-    const bytes = readSegment(disk, recovery.path(segment));
+    bytes = readSegment(disk, recovery.path(segment), bytes);
     if (segment === first && first > SEGMENT_NUMBER_FIRST) recovery.beginAt(segment, bytes);
     const from = recovery.scan(segment, bytes);
     if (!isZero(bytes, from)) unreached.push({ segment, from });

@@ -14,10 +14,13 @@ export class LogReplay {
   hardState: HardState = { term: 0, vote: 0, commit: 0 };
   /** Undefined if the log only has the folder's first membership. */
   membership: ConfState | undefined;
+  readonly #windowFrom: number;
   #begun = false;
 
-  constructor(window: EntryWindow) {
+  /** @param windowFrom entries of earlier segments are not copied into the window */
+  constructor(window: EntryWindow, windowFrom: number) {
     this.window = window;
+    this.#windowFrom = windowFrom;
   }
 
   readonly visit: RecordVisitor = (record, segment, offset, _previous, fileBytes) => {
@@ -27,6 +30,7 @@ export class LogReplay {
       case "entry":
         if (!this.terms.append(record.index, record.term)) return `entry ${record.index} of term ${record.term} does not follow the log`;
         this.layout.written(record.index, segment, offset);
+        if (segment < this.#windowFrom) return undefined;
         this.window.append({ term: record.term, index: record.index, type: record.entryType, data: record.payload.slice() });
         this.window.written(record.index);
         return undefined;

@@ -24,7 +24,7 @@ import type { CutRequest, LogLayout, LogRestart } from "./wal-layout.ts";
 import { type RecoveredLog, recoverLog } from "./wal-recovery.ts";
 import { removeRemains } from "./wal-remains.ts";
 import { LogReplay } from "./wal-replay.ts";
-import { segmentName } from "./wal-segment.ts";
+import { segmentName, segmentNumbers } from "./wal-segment.ts";
 import { EntryWindow } from "./wal-window.ts";
 import { SegmentWriter, type WriteSet, type WriteStep } from "./wal-writer.ts";
 
@@ -107,7 +107,9 @@ export class WriteAheadLog implements DurableLog {
     const { disk, folder } = options;
     const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT;
     if (segmentBytes < SEGMENT_BYTES_MIN) throw new RangeError(`segmentBytes must be at least ${SEGMENT_BYTES_MIN}`);
-    const replay = new LogReplay(new EntryWindow(options.windowBytes ?? WINDOW_BYTES_DEFAULT));
+    const windowBytes = options.windowBytes ?? WINDOW_BYTES_DEFAULT;
+    const lastSegment = segmentNumbers(disk.list(folder)).at(-1) ?? 0;
+    const replay = new LogReplay(new EntryWindow(windowBytes), lastSegment - Math.ceil(windowBytes / segmentBytes));
     const recovered = recoverLog(disk, folder, replay.visit);
     replay.assertSound(folder);
     const { end } = recovered;
