@@ -31,7 +31,7 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     repeats: 1,
     limitSeconds: 90,
   },
-  idle: { systems: ["cluster"], others: ["dev"], sizeOption: "seconds", sizes: [20], repeats: 1, limitSeconds: 120 },
+  idle: { systems: ["cluster"], others: ["dev"], sizeOption: "seconds", sizes: [60], repeats: 1, limitSeconds: 240 },
 };
 
 export const AGENTS_HELP = `bench agents [PART…] [options]
@@ -53,7 +53,7 @@ Options
   --chats N,…            conversations of chat (default: 32)
   --rounds N,…           rounds of task (200), steps (100) and long (10000; whole hundreds, at least 200)
   --conversations N,…    conversations of many (default: 1000,5000)
-  --seconds N,…          how long idle settles, and how long it then measures (default: 20)
+  --seconds N,…          how long idle settles, and how long it then measures (default: 60)
   --limit SECONDS        time limit of a trial (default: 60 to 480, by the part)
   --port N               use five ports from this one on (default: free ones)
   --profile DIR          write CPU profiles of the systems into this folder, which makes them slower

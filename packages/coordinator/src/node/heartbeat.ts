@@ -78,15 +78,17 @@ export function startHeartbeat(
   levels: LevelKeeper,
 ): () => void {
   const history = new HistoryKeeper({ state: store, replica, view: () => knowledge.view() });
+  let weighedIndex = -1;
   return runHeartbeat({
     ...{ status, knowledge, levels, onFatal },
     schedule: (beat) => schedulePass(clock, limits.HEARTBEAT_MS, beat).cancel,
     seek: () => seek(driver.status().leader !== NONE, clock.monotonicMs()),
     publish: (now) => messenger.publishStatus(now),
-    note: ({ commitIndex, term }) => {
+    note: ({ commitIndex, appliedIndex, term }) => {
       metrics.raftCommitIndex.set(commitIndex);
       metrics.raftTerm.set(term);
-      metrics.agentStateBytes.set(tripleBytes(store));
+      if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(tripleBytes(store));
+      weighedIndex = appliedIndex;
       noteLog(metrics, dataDir.log);
       history.pass().catch(onFatal);
     },

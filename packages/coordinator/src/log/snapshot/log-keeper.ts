@@ -5,6 +5,7 @@
  * The log's size is bounded: above `logBytesMax`, a live follower that does not keep up no longer holds entries back, unless a snapshot is being sent
  * to it.
  */
+import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import type { PeerProgress } from "../driver/ports.ts";
 
@@ -46,10 +47,10 @@ export class LogKeeper {
   }
 
   start(): void {
-    this.#cancel = this.#options.clock.schedule(PASS_MS, () => {
+    this.#cancel = schedulePass(this.#options.clock, PASS_MS, () => {
       this.pass();
       this.start();
-    });
+    }).cancel;
   }
 
   stop(): void {
