@@ -19,7 +19,7 @@ const COMPARED = ["ai-sdk", "restate", "langgraph", "dev"] as const;
 
 const PLANS: Readonly<Record<Part, Plan>> = {
   chat: { systems: COMPARED, others: ["cluster"], sizeOption: "chats", sizes: [32], repeats: 3, limitSeconds: 90 },
-  task: { systems: COMPARED, others: ["cluster"], sizeOption: "rounds", sizes: [200], repeats: 3, limitSeconds: 60 },
+  task: { systems: COMPARED, others: ["cluster"], sizeOption: "rounds", sizes: [200, 1_000], repeats: 3, limitSeconds: 120 },
   // A step has at most 256 effects, and a round takes two.
   steps: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [100], repeats: 3, limitSeconds: 90 },
   long: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [10_000], repeats: 1, limitSeconds: 480 },
@@ -51,10 +51,10 @@ Options
   --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate and langgraph once into node_modules/.cache
   --repeats N            trials of each system; the tables have their medians (default: 3; for long, many and idle: 1)
   --chats N,…            conversations of chat (default: 32)
-  --rounds N,…           rounds of task (200), steps (100) and long (10000; whole hundreds, at least 200)
+  --rounds N,…           rounds of task (200,1000), steps (100) and long (10000; whole hundreds, at least 200)
   --conversations N,…    conversations of many (default: 1000,5000)
   --seconds N,…          how long idle settles, and how long it then measures (default: 60)
-  --limit SECONDS        time limit of a trial (default: 60 to 480, by the part)
+  --limit SECONDS        time limit of a trial (default: 90 to 480, by the part)
   --port N               use five ports from this one on (default: free ones)
   --profile DIR          write CPU profiles of the systems into this folder, which makes them slower
   --json FILE            write the figures of all trials as JSON
