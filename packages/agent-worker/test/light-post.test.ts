@@ -3,14 +3,16 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { type Answered, post } from "../src/adapters/models/light-post.ts";
+import { type Answered, lightPost } from "../src/adapters/models/light-post.ts";
 
 /** Posts to a server, and returns when the server has the request. */
-async function exchange(signal?: AbortSignal): Promise<{ readonly answer: Promise<Answered>; readonly response: ServerResponse }> {
+async function exchange(
+  signal: AbortSignal | null = null,
+): Promise<{ readonly answer: Promise<Answered>; readonly response: ServerResponse }> {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => server.close().closeAllConnections());
   await once(server, "listening");
-  const answer = post(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, { body: "{}", ...(signal && { signal }) }, true);
+  const answer = lightPost(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, "{}", { signal });
   const [, response] = (await once(server, "request")) as [unknown, ServerResponse];
   return { answer, response };
 }

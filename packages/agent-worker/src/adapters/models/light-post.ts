@@ -33,7 +33,7 @@ export async function post(input: Parameters<typeof fetch>[0], init: RequestInit
 /** A test may have replaced `fetch` with a mock, and a tracer may have wrapped it. Then it gets every request. */
 const isNodeFetch = (): boolean => Function.prototype.toString.call(fetch).includes("internal/deps/undici");
 
-async function lightPost(url: string, body: string, { headers: given, signal }: RequestInit): Promise<Answered> {
+export async function lightPost(url: string, body: string, { headers: given, signal }: RequestInit): Promise<Answered> {
   signal?.throwIfAborted();
   const { origin, pathname, search } = new URL(url);
   const asked = { accept: "*/*", "accept-encoding": "identity", ...(given as Record<string, string>) };
