@@ -33,8 +33,8 @@ export interface RepeatedRequest<T> {
   /** The coordinator to ask, or "" if none is known now. Omitted if `ask` needs none. */
   readonly whom?: (pauses: number) => string | Promise<string>;
   readonly ask: (coordinator: string, leftMs: number) => Promise<Attempt<T>>;
-  /** For all tries together. Without it, they go on. */
-  readonly withinMs?: number;
+  /** For all tries together. Without it, they go on. A function is asked again after each try. */
+  readonly withinMs?: number | (() => number);
   /** The error when the time is over. By default TRIAD_NO_LEADER, or TRIAD_UNKNOWN_OUTCOME (A3). */
   readonly late?: () => TriadError;
   /** Ends the tries, at the latest after a pause. Its reason is thrown. */
@@ -42,7 +42,8 @@ export interface RepeatedRequest<T> {
 }
 
 export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
-  const { clock, whom, ask, withinMs = Number.POSITIVE_INFINITY, late, signal } = request;
+  const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late, signal } = request;
+  const withinMs = typeof limit === "number" ? (): number => limit : limit;
   const startMs = clock.monotonicMs();
   let mayHaveActed = false;
   let named = "";
@@ -50,14 +51,14 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
     signal?.throwIfAborted();
     const coordinator = named === "" ? await whom?.(pauses) : named;
     const attempt: Attempt<T> =
-      coordinator === "" ? { kind: "again" } : await ask(coordinator ?? "", startMs + withinMs - clock.monotonicMs());
+      coordinator === "" ? { kind: "again" } : await ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
     if (attempt.kind === "answer") return attempt.value;
     mayHaveActed ||= attempt.mayHaveActed === true;
     const spentMs = clock.monotonicMs() - startMs;
-    if (spentMs + PAUSE_MS_MIN > withinMs) throw late?.() ?? noAnswer(mayHaveActed);
+    if (spentMs + PAUSE_MS_MIN > withinMs()) throw late?.() ?? noAnswer(mayHaveActed);
     named = named === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
     if (named !== "") continue;
-    const mostMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, spentMs / 5), (withinMs - spentMs) / 2);
+    const mostMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, spentMs / 5), (withinMs() - spentMs) / 2);
     await pause(clock, mostMs * (0.5 + Math.random() / 2));
     pauses++;
   }

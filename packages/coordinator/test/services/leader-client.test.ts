@@ -65,23 +65,38 @@ it("a command that the bus has lost is sent again", async () => {
   expect(await proposeIn({ forward: (n) => (n === 1 ? never() : after(0, RESULTS)) })).toMatchObject({ result: APPLIED, tries: 2 });
 });
 
-it("only the first try can be refused as too many, because the leader may have taken it", async () => {
+it("only the first try can be refused as too many, because the leader may have taken that", async () => {
   const overloaded: ForwardOutcome = { kind: "refused", code: "TRIAD_OVERLOADED", message: "too many" };
   expect((await proposeIn({ forward: async () => overloaded })).result).toMatchObject({ code: "TRIAD_OVERLOADED" });
   expect((await proposeIn({ forward: (n) => (n === 1 ? after(3_000, RESULTS) : after(0, overloaded)) })).result).toEqual(APPLIED);
 });
 
-it("a new leader is asked without waiting for the old one", async () => {
+it("a refusal that arrives after a repetition is not passed on, because the leader may have taken that", async () => {
+  const overloaded: ForwardOutcome = { kind: "refused", code: "TRIAD_OVERLOADED", message: "too many" };
+  const { result } = await proposeIn({ forward: (n) => (n === 2 ? never() : after(n === 1 ? 800 : 0, overloaded)) });
+  expect(result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
+});
+
+it.each([400, 750, 1_450])("a leader that takes over after %i ms is asked without waiting for the old one", async (fromMs) => {
   const forward: Scene["forward"] = (_, leader) => (leader === "c3" ? after(0, RESULTS) : never());
-  const { result, ms } = await proposeIn({ forward, leaderAt: (atMs) => (atMs < 400 ? "c1" : "c3") });
+  const { result, ms } = await proposeIn({ forward, growsUntilMs: 0, leaderAt: (atMs) => (atMs < fromMs ? "c1" : "c3") });
   expect(result).toEqual(APPLIED);
-  expect(ms).toBeLessThan(1_000);
+  expect(ms).toBeLessThan(fromMs + 500);
+});
+
+it("a busy leader that hands over late is followed, and otherwise the outcome is unknown", async () => {
+  const handingTo =
+    (next: string): NonNullable<Scene["forward"]> =>
+    (n, leader) =>
+      leader === "c3" ? after(0, RESULTS) : after(n === 1 ? 2_500 : 0, { kind: "notLeader", leader: next });
+  expect((await proposeIn({ forward: handingTo("c3") })).result).toEqual(APPLIED);
+  expect((await proposeIn({ forward: handingTo("") })).result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
 });
 
 it("the outcome is unknown after 2 s if the log stands still, and after 8 s if it grows", async () => {
   const code = "TRIAD_UNKNOWN_OUTCOME";
   expect(await proposeIn({ growsUntilMs: 0 })).toMatchObject({ result: { code, message: expect.stringContaining("lost") }, ms: 2_000 });
-  expect(await proposeIn({})).toMatchObject({ result: { code, message: expect.stringContaining("at work") }, ms: 8_400 });
+  expect(await proposeIn({})).toMatchObject({ result: { code, message: expect.stringContaining("at work") }, ms: 8_000 });
 });
 
 it("a leader that is 2 s behind refuses new tasks, and takes other commands", async () => {

@@ -29,6 +29,7 @@ export class TaskSteps {
     let isWhole = true;
     for (let known = steps.at(-1)?.n ?? 0; known < task.steps; task = current()) {
       const fence = task.steps >= ROUNDS_MIN ? this.fenceAt(task.id, task.steps) : undefined;
+      isWhole &&= known === 0 || steps.at(-1)?.fences[0] === this.fenceAt(task.id, known);
       steps = joinRounds([...steps, ...(await this.negotiations.agreed(task.id, await stepsOf(this.state, task, known)))]);
       known = task.steps;
       isWhole &&= fence !== undefined && steps.at(-1)?.fences[0] === fence;
