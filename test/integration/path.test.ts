@@ -203,29 +203,30 @@ describe("requests and tasks", () => {
   });
 
   it("explain which agent would be chosen, and change no state", async () => {
-    const state = async (): Promise<unknown> => {
-      const { coordinators } = await cluster.steady();
-      return coordinators.map(({ stateHash }) => stateHash);
-    };
-    const still = await eventually("nothing moves", async () => {
-      const [one, two] = [JSON.stringify(await state()), JSON.stringify(await state())];
-      return one === two && new Set(JSON.parse(one) as string[]).size === 1 ? one : undefined;
-    });
+    const explain = async (url: string, body: object): Promise<Explained> =>
+      (await cluster.askAt(url, "POST", "/v1/routing/explain", { body })).json as Explained;
     const voting = { input: "x", requires: { voting: 1 } };
-    const best = (await cluster.ask("POST", "/v1/routing/explain", { body: voting })).json as Explained;
+    const text = { input: "is there a train on Sunday" };
+    const skill = { input: "x", requires: { "walking-south": 1 } };
+    const best = await explain(at(0), voting);
     expect([best.agent, best.reason, best.candidates.length]).toEqual(["voter-a", "best", 3]);
     // Best first; each score is the sum of its parts.
     expect(best.candidates.map(({ score }) => score)).toEqual(best.candidates.map(({ score }) => score).toSorted((a, b) => b - a));
     for (const { score, parts } of best.candidates) expect(Object.values(parts).reduce((a, b) => a + b, 0)).toBeCloseTo(score, 9);
     for (const url of cluster.info.http) {
-      const body = { input: "is there a train on Sunday" };
-      const text = (await cluster.askAt(url, "POST", "/v1/routing/explain", { body })).json as Explained;
-      expect([text.agent, text.candidates.map((one) => one.agent)]).toEqual(["trains", ["trains", "rooms"]]);
-      const skill = { input: "x", requires: { "walking-south": 1 } };
-      const only = (await cluster.askAt(url, "POST", "/v1/routing/explain", { body: skill })).json as Explained;
-      expect([only.agent, only.reason]).toEqual(["south", "only"]);
+      const [byText, bySkill] = [await explain(url, text), await explain(url, skill)];
+      expect([byText.agent, byText.candidates.map((one) => one.agent)]).toEqual(["trains", ["trains", "rooms"]]);
+      expect([bySkill.agent, bySkill.reason]).toEqual(["south", "only"]);
     }
-    expect(JSON.stringify(await state())).toBe(still);
+    // Each coordinator's own hash, because it knows those of the others only from their last heartbeat.
+    const hashes = (): Promise<readonly (string | undefined)[]> =>
+      Promise.all(cluster.info.http.map(async (_, node) => (await cluster.view(node)).coordinators[node]?.stateHash));
+    // The leader writes a Tick a second after the last command, so one try can see a change. If explaining wrote anything, every try would.
+    await eventually("the state is the same before and after explaining", async () => {
+      const before = await hashes();
+      for (const url of cluster.info.http) for (const body of [voting, text, skill]) await explain(url, body);
+      return before[0] !== undefined && [...before, ...(await hashes())].every((hash) => hash === before[0]);
+    });
   });
 });
 
