@@ -1,7 +1,8 @@
 /** How a command reaches the leader, and what happens if the leader is slow. */
-import { type CommandResult, FEATURE_LEVEL } from "@triad/protocol";
+import { type Command, type CommandResult, FEATURE_LEVEL } from "@triad/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { LeaderClient } from "../../src/api/requests/leader-client.ts";
+import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
 import { ProposalQueue } from "../../src/leader/proposal-queue.ts";
 import { NodeClock } from "../../src/node/node-clock.ts";
 import type { ForwardOutcome } from "../../src/ports.ts";
@@ -91,6 +92,31 @@ it("a busy leader that hands over late is followed, and otherwise the outcome is
       leader === "c3" ? after(0, RESULTS) : after(n === 1 ? 2_500 : 0, { kind: "notLeader", leader: next });
   expect((await proposeIn({ forward: handingTo("c3") })).result).toEqual(APPLIED);
   expect((await proposeIn({ forward: handingTo("") })).result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
+});
+
+it("a leader that is lost or stops after it has appended a command does not say that nothing has happened", async () => {
+  for (const reason of ["lost", "stopped"] as const) {
+    const queue = new ProposalQueue({
+      ...{
+        clock: new NodeClock(),
+        load: { add: () => undefined, clear: () => undefined },
+        leads: () => true,
+        heldLogTime: () => undefined,
+      },
+      plan: (command: Command) => ({ kind: "append", command, picks: [] }),
+      append: () => ({ ok: true, index: 1, term: 1 }),
+    } as never);
+    const replica = { leads: true, leader: "", outdated: { refusal: () => undefined }, propose: queue.propose.bind(queue) };
+    const { propose } = messageHandlers({ replica, members: () => [{ id: "c2" }] } as never);
+    const replies = [propose("c2", [openTask("t")]), propose("w1", [{ type: "DrainWorker", worker: "w1" }])];
+    await vi.runAllTimersAsync();
+    queue.abandon(reason);
+    // A worker asks again until it has an answer, so it only needs to know whom.
+    expect(await Promise.all(replies)).toMatchObject([{ kind: "refused", code: "TRIAD_UNKNOWN_OUTCOME" }, { kind: "notLeader" }]);
+  }
+  const lost: ForwardOutcome = { kind: "refused", code: "TRIAD_UNKNOWN_OUTCOME", message: "lost" };
+  const forward: Scene["forward"] = async (n) => (n === 1 ? lost : { kind: "notLeader", leader: "" });
+  expect((await proposeIn({ forward, growsUntilMs: 0 })).result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
 });
 
 it("the outcome is unknown after 2 s if the log stands still, and after 8 s if it grows", async () => {
