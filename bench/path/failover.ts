@@ -4,7 +4,7 @@
  * request's forwarding by a follower.
  */
 import { randomUUID } from "node:crypto";
-import type { TestCluster } from "@triad/testkit";
+import { strike, type TestCluster } from "@triad/testkit";
 import { CHAIN_HOPS, Load } from "../shared/load.ts";
 import { median, quantile } from "../shared/statistics.ts";
 
@@ -32,14 +32,22 @@ export async function measureFailover(
   say: (text: string) => void,
 ): Promise<Failover> {
   const samplesMs: number[] = [];
-  for (let n = 1; n <= kills; n++) {
+  while (samplesMs.length < kills) {
+    const n = samplesMs.length + 1;
     const view = await cluster.steady();
     const survivors = view.coordinators.filter(({ id }) => id !== view.leader).map(({ http }) => http);
     using load = new Load(survivors);
     await load.submit(1);
     const busy = load.keepBusy(conversations, CHAIN_HOPS);
     await busy.orAfter(BUSY_MS + (1_000 * n) / kills); // Returns at once if there are no conversations.
-    await cluster.killLeader();
+    // After an election, the leader would be one that the clients depend on.
+    const { leader, coordinators } = await cluster.steady();
+    if (leader !== view.leader) {
+      await busy.stop();
+      say(`kill ${n} of ${kills} is repeated, because ${leader} took over from ${view.leader} before it`);
+      continue;
+    }
+    if (!strike(coordinators.find(({ id }) => id === leader)?.pid ?? 0, "SIGKILL")) throw new Error(`the leader ${leader} is gone`);
     samplesMs.push(await nextCommitMs(load, survivors));
     await busy.stop();
     say(`kill ${n} of ${kills}: ${(samplesMs.at(-1) ?? 0).toFixed(0)} ms`);
