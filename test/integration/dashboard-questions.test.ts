@@ -212,9 +212,16 @@ describe("an answer", () => {
     desk.loseLeader();
     await page.getByRole("heading", { name: "Stopped" }).waitFor();
     const question = questionOf(page, 1);
+    // The first message is visible for less than a second, so polling could miss it.
+    const shown = await question.evaluateHandle((element) => {
+      const texts: string[] = [];
+      const note = (): void => void texts.push(element.textContent);
+      new MutationObserver(note).observe(element, { subtree: true, childList: true, characterData: true });
+      return texts;
+    });
     await question.getByRole("button", { name: "no" }).click();
-    await question.getByText("Sending “no”").waitFor();
     await question.getByText("Not stored yet: the cluster has no leader. The page keeps trying.").waitFor();
+    expect(await shown.jsonValue()).toContainEqual(expect.stringContaining("Sending “no”"));
     desk.h.api.resolveEffect = async () => {
       throw new TriadError("TRIAD_ANSWER_INVALID", "the answer does not fit");
     };
@@ -281,13 +288,21 @@ describe("the page without a connection", () => {
     const desk = new Desk(1);
     await using one = await open(desk);
     const { page } = one;
+    // The page gives up 3 s after the last overview. So its clock stands still until the test has seen what it says before.
+    const clock = await page.evaluateHandle(() => {
+      const { now } = Date;
+      const at = now();
+      Date.now = () => at;
+      return { now };
+    });
     await page.getByRole("heading", { name: "Healthy" }).waitFor();
-    expect(await page.title()).toBe("(1) Overview · Triad");
+    await expect.poll(() => page.title()).toBe("(1) Overview · Triad");
     await desk[Symbol.asyncDispose]();
     await page.getByRole("heading", { name: "Reconnecting" }).waitFor();
+    await clock.evaluate((real) => void Object.assign(Date, real));
     await page.getByRole("heading", { name: "Not reachable" }).waitFor();
     expect(await page.getByText("Healthy").count()).toBe(0);
-    expect(await page.title()).toBe("(1) Not reachable · Overview · Triad");
+    await expect.poll(() => page.title()).toBe("(1) Not reachable · Overview · Triad");
     expect(one.mistakes).toEqual([]);
   });
 });

@@ -86,6 +86,9 @@ describe("the list of tasks", () => {
     const changes = vi.spyOn(h.api, "changeTasks");
     await using one = await open(h, "#/tasks?agent=hotels");
     const { page } = one;
+    // The list is read again when the stream begins, and it is not kept while it is being read.
+    await page.getByText("live, from c1").waitFor();
+    await page.getByText("250 tasks, all shown").waitFor();
     const box = page.getByLabel("List of tasks, scrolls");
     await box.evaluate((element) => element.scrollTo(0, 3_000));
     await page.getByRole("link", { name: "number 70" }).click();
@@ -132,6 +135,8 @@ describe("a conversation", () => {
     await using h = played();
     await using one = await open(h, "#/");
     const { page } = one;
+    // The page follows its address only from a moment after it has loaded.
+    await page.getByText("live, from c1").waitFor();
     await refuse(page, "/v1/conversations/c-1");
     h.api.step = async () => stepOf(h, "hotels");
     await page.goto(`${new URL(page.url()).origin}/${hash}`);
@@ -228,21 +233,23 @@ describe("the view of the agents", () => {
   it("loads the agents again only after news", async () => {
     await using h = played();
     const asked = (): number => h.api.calls.filter(({ method }) => method === "agents").length;
-    await using one = await open(h, "#/agents");
+    // The start of the stream would count as news if the view were there before it.
+    await using one = await open(h, "#/experiments");
     const { page } = one;
     await page.getByText("live, from c1").waitFor();
+    await page.getByRole("link", { name: "Agents", exact: true }).click();
+    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    expect(asked()).toBe(1);
+    // The first overview is news, because it names the workers.
     h.observer.tell(named(h, 1_000, "early"));
     await page.getByText("early").waitFor();
-    // The start of the stream counts as news if the view was there before. It is read two seconds later.
-    await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 2_500)));
-    const before = asked();
-    expect(before).toBeGreaterThanOrEqual(2);
+    await expect.poll(asked).toBe(2);
     h.observer.tell(named(h, 21_000, "late"));
     await page.getByText("late").waitFor();
     await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 0)));
-    expect(asked()).toBe(before);
+    expect(asked()).toBe(2);
     h.observer.tell({ event: "tasks", data: { tasks: [rowOf(1)], more: false } });
-    await expect.poll(asked, { timeout: 60_000 }).toBe(before + 1);
+    await expect.poll(asked).toBe(3);
     expect(one.mistakes).toEqual([]);
   });
 });

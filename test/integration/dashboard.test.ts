@@ -93,9 +93,11 @@ describe("the page", () => {
   it("filters tasks by its address, renders only visible rows, and keeps their place when new tasks arrive", async () => {
     await using one = await open("#/tasks");
     const { page } = one;
+    // The list is read again when the stream begins. A task that came before the end of that would be a row, and no news.
+    await page.getByText("live, from c1").waitFor();
     await page
       .getByText(/12\d tasks, all shown/)
-      .or(page.getByText(/tasks, more below/))
+      .or(page.getByText(/tasks, more below/).getByRole("button", { name: "Load more" }))
       .first()
       .waitFor();
     expect(await page.locator("tr[data-task]").count()).toBeLessThan(50);
@@ -167,7 +169,8 @@ describe("the page", () => {
     await page.getByRole("heading", { name: "guide", level: 1 }).waitFor();
     const row = page.getByRole("table", { name: "Capabilities of guide" }).getByRole("row", { name: /^sights/ });
     await row.getByText(/very good|good/).waitFor();
-    expect(await page.getByRole("table", { name: "Recent steps" }).getByRole("row").count()).toBeGreaterThan(20);
+    // They come with another request.
+    await expect.poll(() => page.getByRole("table", { name: "Recent steps" }).getByRole("row").count()).toBeGreaterThan(20);
     expect(one.mistakes).toEqual([]);
   });
 

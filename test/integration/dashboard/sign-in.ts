@@ -50,13 +50,14 @@ export function signInSuite(shared: () => SignInTests): void {
         .or(page.getByRole("link", { name: "asker" }))
         .first()
         .waitFor();
-      // The provider does not know the session any more, but still the person.
-      await page.evaluate(() => {
+      // The provider does not know the session any more, but still the person. The click follows at once, because any request now ends the view.
+      const asker = page.getByRole("link", { name: "asker" }).first();
+      await asker.evaluate((link) => {
         const session = JSON.parse(sessionStorage.getItem("triad-session") ?? "");
         sessionStorage.setItem("triad-session", JSON.stringify({ ...session, refresh: "unknown" }));
         sessionStorage.setItem("triad-token", "eyJh.e30.x");
+        link.dispatchEvent(new MouseEvent("click", { bubbles: true }));
       });
-      await page.getByRole("link", { name: "asker" }).first().click();
       await page.getByRole("button", { name: "Sign in" }).click();
       await page.getByRole("heading", { name: "asker", level: 1 }).waitFor();
       await page.getByRole("button", { name: "Sign out" }).click();
