@@ -85,7 +85,8 @@ export function backupSuite(shared: () => TestCluster): void {
       const { stdout } = await triad("backup", backupFile("monday"), "--data-dir", cluster.dataDir, "--json");
       await load.stop();
       expect(JSON.parse(stdout)).toMatchObject({ cluster: cluster.info.cluster, missingChunks: 0, chunks: 3 });
-      expect(readdirSync(join(cluster.dataDir, "c1"))).not.toContain("backup.out");
+      // The coordinator removes its copy after it has sent the last byte.
+      await expect.poll(() => readdirSync(join(cluster.dataDir, "c1"))).not.toContain("backup.out");
       const before = cluster.info.cluster;
       await killAll();
       rmSync(cluster.dataDir, { recursive: true });
@@ -102,7 +103,12 @@ export function backupSuite(shared: () => TestCluster): void {
       const left = await eventually("all have heard of everything", async () => {
         const { coordinators, leader } = await cluster.view();
         const same = new Set(coordinators.map(({ appliedIndex }) => appliedIndex)).size === 1;
-        const chunks = coordinators.map(({ id }) => readdirSync(join(cluster.dataDir, id, "chunks"), { recursive: true }).length);
+        // By their names, because a chunk that is still being written has a temporary one.
+        const chunks = coordinators.map(({ id }) =>
+          readdirSync(join(cluster.dataDir, id, "chunks"), { recursive: true })
+            .sort()
+            .join(),
+        );
         return same && new Set(chunks).size === 1 ? coordinators.find(({ id }) => id !== leader)?.id : undefined;
       });
       await killAll();

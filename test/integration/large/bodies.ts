@@ -79,6 +79,20 @@ export function bodiesSuite(shared: () => TestCluster): void {
     return pid;
   };
 
+  /** Listens at all coordinators, because a worker sends no further chunks to one that is slow. @returns whether `act` has run and succeeded */
+  function atThirdChunk(act: () => boolean): () => boolean {
+    let hasActed = false;
+    const stops = ["c1", "c2", "c3"].map((id) => {
+      let puts = 0;
+      return nats.subscribe(subjects.chunk(id), () => {
+        if (++puts < 3) return;
+        hasActed = act();
+        for (const stop of stops) stop();
+      });
+    });
+    return () => hasActed;
+  }
+
   describe("an output above the inline limit", () => {
     it("is complete at every coordinator, in the task and in the conversation, whose chain verifies", async () => {
       const order = { seed: "whole", bytes: MB };
@@ -145,16 +159,12 @@ export function bodiesSuite(shared: () => TestCluster): void {
         const { leader } = await cluster.steady();
         const victim = ["c1", "c2", "c3"].find((id) => (id === leader) === (which === "the leader")) ?? "";
         const pid = await pidOf(victim);
-        let puts = 0;
-        const stop = nats.subscribe(subjects.chunk(victim), () => {
-          if (++puts === 3) strike(pid, "SIGKILL");
-        });
+        const killed = atThirdChunk(() => strike(pid, "SIGKILL"));
         await nats.flush();
         const order = { seed: `killed ${victim}`, bytes: 3 * MB };
         const { task, conversation } = await submit(order);
         const ended = await cluster.outcome(task, 90_000);
-        stop();
-        expect(puts).toBeGreaterThanOrEqual(3);
+        await eventually(`${victim} was killed at the third chunk`, killed);
         expect(ended.status, JSON.stringify(ended.error)).toBe("completed");
         await cluster.steady();
         for (const url of cluster.info.http) expectText((await taskAt(url, task)).output, largeText(order.seed, order.bytes));
@@ -198,10 +208,13 @@ export function bodiesSuite(shared: () => TestCluster): void {
 
     /** These are the chunk of the first test, which no step ever referred to, and those of conversations that retention removes. */
     it("is removed at every coordinator when nothing refers to it", async () => {
-      const { leader } = await cluster.steady();
       expect(filesOf("c1").length).toBeGreaterThan(10);
       const config: Message = { kind: "propose", from: "c1", commands: [{ type: "SetConfig", retentionMs: 100, keyTtlMs: 100 }] };
-      const reply = decodeMessage(await nats.request(subjects.propose(leader ?? ""), encodeMessage(config))).message;
+      const reply = await eventually("a leader stays for long enough to answer", async () => {
+        const { leader } = await cluster.steady();
+        const { message } = decodeMessage(await nats.request(subjects.propose(leader ?? ""), encodeMessage(config)));
+        return message?.kind === "proposed" && message;
+      });
       expect(reply).toMatchObject({ kind: "proposed", results: [{ outcome: "ok" }] });
       await eventually(
         "no chunk is left",
