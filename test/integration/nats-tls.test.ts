@@ -12,7 +12,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { probeNats } from "../../packages/cli/src/nats/nats-probe.ts";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 
-const USER = 'authorization { user: "anna", password: "hunter2" }';
+/** By default, the server gives a client only 2 s for the handshake, and as long for its password. */
+const PATIENCE = "timeout: 60";
+const USER = `authorization { user: "anna", password: "hunter2", ${PATIENCE} }`;
 
 let folder = "";
 let certificate = "";
@@ -24,7 +26,7 @@ beforeAll(async () => {
   const kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2"];
   const name = ["-subj", "/CN=triad test", "-addext", "subjectAltName=DNS:localhost"];
   execFileSync("openssl", ["req", ...kind, ...name, "-keyout", key, "-out", certificate], { stdio: "ignore" });
-  secure = await NatsServer.start({ config: `${USER}\ntls { cert_file: "${certificate}", key_file: "${key}" }` });
+  secure = await NatsServer.start({ config: `${USER}\ntls { cert_file: "${certificate}", key_file: "${key}", ${PATIENCE} }` });
 });
 afterAll(async () => {
   await secure?.[Symbol.asyncDispose]();
