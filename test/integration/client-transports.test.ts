@@ -1,9 +1,10 @@
 /** Tests the client on a real cluster, with the same list of tests over HTTP and over NATS. Tests for only one of them are at the end. */
 import { randomUUID } from "node:crypto";
 import { type ConnectOptions, type Task, type TaskEvent, TaskFailedError, TriadClient, TriadError } from "@triad/client";
-import { encodeMessage, limits, subjectsOf } from "@triad/protocol";
+import { decodeMessage, encodeMessage, limits, subjectsOf } from "@triad/protocol";
 import { eventually, NatsServer, strike, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { Gate } from "./support/gate.ts";
 import { largeText } from "./support/large-text.ts";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 import { PlainNats } from "./support/plain-nats.ts";
@@ -22,6 +23,9 @@ const WAYS: Readonly<Record<string, () => ConnectOptions>> = {
   HTTP: () => ({ urls: cluster.info.http }),
   NATS: () => ({ servers: cluster.natsOf("client") }),
 };
+
+/** Also the client's limit for the handshake with the nats-server, so it must outlast a stall of the machine. */
+const unreachableMs = 3_000;
 
 const errand = (what: Errand): string => JSON.stringify(what);
 
@@ -52,6 +56,23 @@ function expectWhole(events: readonly TaskEvent[], steps: number): void {
   expect(committed.at(-1)?.event).toBe("completed");
 }
 
+/** Opens a task's stream after the step's text, but before the step's end. Returns the live events as one text. */
+async function readAfterItSpoke(client: TriadClient, follow: boolean): Promise<string> {
+  using gate = new Gate();
+  // This listens at the nats-server, because a first stream at the coordinator would take the kept events.
+  await using nats = await PlainNats.connect(cluster.info.nats);
+  const spoken = new Map<string, string>();
+  nats.subscribe(`triad.${cluster.info.cluster}.task.*.events`, ({ data }) => {
+    const { message } = decodeMessage(data);
+    if (message.kind === "live" && message.event === "delta") spoken.set(message.task, (spoken.get(message.task) ?? "") + message.text);
+  });
+  await nats.flush();
+  const task = await client.submit({ input: errand({ kind: "relay", hops: 1, waitMs: 0, waitFor: gate.file }) }, { follow });
+  await eventually("the step has spoken", () => spoken.get(task.id)?.endsWith("speaks"));
+  const live = (await all(task, () => gate.open())).filter(({ event }) => event === "delta" || event === "started");
+  return live.map(({ data }) => (data as { text?: string }).text ?? "started:").join("");
+}
+
 describe.each(Object.keys(WAYS))("the client over %s", (way) => {
   let client: TriadClient;
   beforeAll(async () => {
@@ -74,8 +95,10 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
   });
 
   it("streams committed and live events in order, and continues after a given event", async () => {
-    const task = await client.submit({ input: errand({ kind: "relay", hops: 3, waitMs: 100 }) });
-    const events = await all(task);
+    using gate = new Gate();
+    const task = await client.submit({ input: errand({ kind: "relay", hops: 3, waitMs: 100, waitFor: gate.file }) });
+    // The later hops speak only when the stream is open.
+    const events = await all(task, () => gate.open());
     expectWhole(events, 3);
     expect(events.filter(({ event }) => event === "delta").length).toBeGreaterThan(0);
     // Read again from the beginning, and then from after an event.
@@ -87,12 +110,11 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
   });
 
   it("keeps the first live events for a caller that submits with follow, and only then", async () => {
-    const said = async (follow: boolean): Promise<string> => {
-      const task = await client.submit({ input: errand({ kind: "relay", hops: 1, waitMs: 1_000 }) }, { follow });
-      // Long after the step's first text, but before its end.
-      await new Promise((resolve) => setTimeout(resolve, 400));
-      const live = (await all(task)).filter(({ event }) => event === "delta" || event === "started");
-      return live.map(({ data }) => (data as { text?: string }).text ?? "started:").join("");
+    const said = async (follow: boolean, triesLeft = 4): Promise<string> => {
+      const startedAtMs = performance.now();
+      const text = await readAfterItSpoke(client, follow);
+      // The events are kept only for a short time, so a try that took longer shows nothing.
+      return performance.now() - startedAtMs < limits.LIVE_EVENTS_MS || triesLeft === 0 ? text : said(follow, triesLeft - 1);
     };
     expect(await said(true)).toMatch(/^started:(?:left|right) speaks$/);
     expect(await said(false)).toBe("");
@@ -198,7 +220,7 @@ describe("the client over NATS only", () => {
   it("connects to a cluster by name, and throws if the name is unknown or there are several clusters", async () => {
     const named = await TriadClient.connect({ servers: cluster.natsOf("client"), cluster: cluster.info.cluster });
     await named.close();
-    const error = await errorOf(TriadClient.connect({ servers: cluster.natsOf("client"), cluster: "another", unreachableMs: 100 }));
+    const error = await errorOf(TriadClient.connect({ servers: cluster.natsOf("client"), cluster: "another", unreachableMs }));
     expect([error.code, error.message]).toEqual(["TRIAD_CLUSTER_UNREACHABLE", expect.stringContaining("another")]);
     const stranger = await PlainNats.connect(cluster.info.nats);
     const stop = stranger.subscribe("triad.discover", ({ reply }) => {
@@ -251,7 +273,7 @@ describe("the client over NATS only", () => {
     ] }`;
     await using nats = await NatsServer.start({ config });
     const at = (secret: string) =>
-      errorOf(TriadClient.connect({ servers: nats.url.replace("nats://", `nats://${secret}@`), unreachableMs: 300 }));
+      errorOf(TriadClient.connect({ servers: nats.url.replace("nats://", `nats://${secret}@`), unreachableMs }));
     expect((await at("ada:wrong")).code).toBe("TRIAD_NATS_UNAUTHORIZED");
     expect((await at("eve:right")).code).toBe("TRIAD_NATS_UNAUTHORIZED");
     expect((await at("ada:right")).code).toBe("TRIAD_CLUSTER_UNREACHABLE");

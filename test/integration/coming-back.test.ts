@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, strike, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { Gate } from "./support/gate.ts";
 import { Ledger } from "./support/ledger.ts";
 import { Orders, START_MS, startOrders } from "./support/orders-cluster.ts";
 
@@ -18,7 +19,7 @@ const teamFile = (): string => join(folder, "team.ts");
 function writeTeam(template: string, version: number): void {
   writeFileSync(
     teamFile(),
-    `import { appendFileSync } from "node:fs";
+    `import { appendFileSync, existsSync } from "node:fs";
 import { defineAgent, defineTeam } from "@triad/agent-worker";
 
 export default defineTeam({
@@ -29,9 +30,9 @@ export default defineTeam({
       prompt: { template: ${JSON.stringify(template)}, version: ${version} },
       capabilities: { writing: 0.7 },
       async step(turn) {
-        const { ledger, waitMs = 0 } = JSON.parse(turn.input);
+        const { ledger, waitFor } = JSON.parse(turn.input);
         if (ledger) appendFileSync(ledger, JSON.stringify({ agent: turn.agent, event: "start", key: turn.idempotencyKey, attempt: turn.attempt, pid: process.pid }) + "\\n");
-        await new Promise((resolve) => setTimeout(resolve, waitMs));
+        while (waitFor && !existsSync(waitFor)) await new Promise((resolve) => setTimeout(resolve, 20));
         return turn.finish({ output: turn.prompt().split("\\n")[0], facts: { written: (turn.facts.written ?? 0) + 1 } });
       },
     }),
@@ -63,9 +64,10 @@ afterAll(async () => {
 describe("a cluster that starts again on its data", { timeout: START_MS }, () => {
   it("has all acknowledged tasks after a power cut, and repeats running steps in the same attempt with the same key", async () => {
     using ledger = new Ledger();
+    using gate = new Gate();
     const before = await orders.run("writing", {}, { conversation });
     expect([before.status, before.output]).toEqual(["completed", "First edition."]);
-    const running = await orders.submit("writing", { ledger: ledger.file, waitMs: 1_500 }, { conversation });
+    const running = await orders.submit("writing", { ledger: ledger.file, waitFor: gate.file }, { conversation });
     await eventually("the step runs", () => ledger.count("start") === 1);
     const waiting = await orders.submit("writing", {}, { conversation });
     // A power cut ends all processes at once. The supervisor is killed first, because it would restart the others.
@@ -73,6 +75,7 @@ describe("a cluster that starts again on its data", { timeout: START_MS }, () =>
     for (const pid of [supervisor, nats, ...coordinators, ...workers]) strike(pid, "SIGKILL");
     await eventually("nothing runs any more", () => cluster.processes().length === 0);
     await cluster.up();
+    gate.open();
     expect(await orders.task(before.task)).toMatchObject({ status: "completed", output: "First edition." });
     const ended = await cluster.outcome(running.task);
     expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);

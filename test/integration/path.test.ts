@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { eventually, ModelServer, strike, type TaskView, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { Gate } from "./support/gate.ts";
 import { Ledger } from "./support/ledger.ts";
 import { Orders, START_MS, startOrders, stepsOf, teamFile, type WorkerAnswer } from "./support/orders-cluster.ts";
 import { readEvents } from "./support/task-events.ts";
@@ -318,9 +319,11 @@ describe("model calls and streams", () => {
 
 describe("an agent that calls other agents", () => {
   it("gets all answers in order although a worker is killed meanwhile", async () => {
-    const { task } = await orders.submit("leading", { parts: 8, waitMs: 400 });
+    using gate = new Gate();
+    const { task } = await orders.submit("leading", { parts: 8, waitFor: gate.file });
     await eventually("all are called", async () => (await orders.task(task)).status === "running" && (await openTasks()) >= 8);
     strike(cluster.info.pids.workers[0] ?? 0, "SIGKILL");
+    gate.open();
     const { status, output, error } = await cluster.outcome(task);
     expect([status, output, error]).toEqual(["completed", "0,1,2,3,4,5,6,7", undefined]);
     await eventually("their trace is sent", () => [task, "invoke_agent lead", "invoke_agent echo"].every((text) => traces.has(text)));
@@ -337,24 +340,27 @@ describe("an agent that calls other agents", () => {
 describe("a worker that shuts down", () => {
   it("finishes its steps, gets no new ones, and is replaced when it is drained", async () => {
     using ledger = new Ledger();
-    const running = await Promise.all(Array.from({ length: 6 }, () => orders.submit("waiting", { waitMs: 1_500, ledger: ledger.file })));
+    using gate = new Gate();
+    const order = { waitFor: gate.file, ledger: ledger.file };
+    const running = await Promise.all(Array.from({ length: 6 }, () => orders.submit("waiting", order)));
     await eventually("all of them run", () => ledger.count("start") === 6);
-    const [first] = (await orders.workers()).filter(({ inFlight }) => inFlight > 0);
-    const drained = await cluster.ask("POST", `/v1/workers/${first?.id}/drain`);
-    expect([drained.status, drained.json]).toEqual([202, { id: first?.id, state: "draining" }]);
+    const first = await eventually("a worker shows its steps", async () => (await orders.workers()).find(({ inFlight }) => inFlight > 0));
+    const drained = await cluster.ask("POST", `/v1/workers/${first.id}/drain`);
+    expect([drained.status, drained.json]).toEqual([202, { id: first.id, state: "draining" }]);
     const more = await Promise.all(Array.from({ length: 4 }, () => orders.submit("walking-north", { hops: 2 })));
     for (const { task } of more) {
       const ended = await cluster.outcome(task);
       expect(ended.status).toBe("completed");
-      expect(ended.steps?.map(({ worker }) => worker)).not.toContain(first?.id);
+      expect(ended.steps?.map(({ worker }) => worker)).not.toContain(first.id);
     }
+    gate.open();
     for (const { task } of running) {
       const ended = await cluster.outcome(task);
       expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
     }
     expect([ledger.count("start"), ledger.count("aborted")]).toEqual([6, 0]);
     await eventually("the drained worker is down", async () =>
-      (await orders.workers()).some(({ id, state }) => id === first?.id && state === "down"),
+      (await orders.workers()).some(({ id, state }) => id === first.id && state === "down"),
     );
     await cluster.steady();
   });

@@ -6,6 +6,7 @@ import { decodeMessage, encodeMessage, subjectsOf } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DOCUMENTED_METRICS } from "../support/documented-metrics.ts";
+import { Gate } from "../support/gate.ts";
 import { Ledger } from "../support/ledger.ts";
 import { Orders, START_MS } from "../support/orders-cluster.ts";
 import { PlainNats } from "../support/plain-nats.ts";
@@ -182,12 +183,16 @@ export function metricsSuite(shared: () => TestCluster): void {
 
     it("count the lost step and the fenced write of a paused worker, and show how long it was paused", async () => {
       using ledger = new Ledger();
+      using gate = new Gate();
       const since = await Since.now(coordinators);
-      const { task } = await orders.submit("waiting", { ledger: ledger.file, waitMs: 1_000 });
+      const { task } = await orders.submit("waiting", { ledger: ledger.file, waitFor: gate.file });
       await eventually("the step runs", () => ledger.count("start") === 1);
       const paused = await orders.busyWorker();
       const before = await scrape(paused.http);
-      await cluster.pause(paused.pid, 4_000);
+      const pausing = cluster.pause(paused.pid, 4_000);
+      // The worker is stopped by now. Its step ends as soon as it continues.
+      gate.open();
+      await pausing;
       await since.each("triad_steps_total", { agent: "waiter", outcome: "lost" }, 1);
       await since.each("triad_route_decisions_total", { agent: "waiter", reason: "lost" }, 1);
       let longest = 0;

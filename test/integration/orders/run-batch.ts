@@ -7,6 +7,7 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs
 import { join } from "node:path";
 import { askOnce, eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
+import { Gate } from "../support/gate.ts";
 import { START_MS } from "../support/orders-cluster.ts";
 
 export function runBatchSuite(shared: () => TestCluster): void {
@@ -34,10 +35,11 @@ export function runBatchSuite(shared: () => TestCluster): void {
     [input, out, ledger] = [join(cluster.folder, "tasks.jsonl"), join(cluster.folder, "results.jsonl"), join(cluster.folder, "ledger")];
   }, START_MS);
 
-  function writeInput(): void {
+  /** With a gate, all lines after the tenth wait for it. */
+  function writeInput(gate?: Gate): void {
     const lines = Array.from({ length: LINES }, (_, index) => {
       const line = index + 1;
-      const order = { ledger, waitMs: 60, line };
+      const order = { ledger, waitMs: 60, line, waitFor: line > 10 ? gate?.file : undefined };
       return JSON.stringify({
         id: `q${line}`,
         input: JSON.stringify(order),
@@ -120,7 +122,9 @@ export function runBatchSuite(shared: () => TestCluster): void {
     });
 
     it("finishes its running tasks after Ctrl-C and says how many lines are left", async () => {
-      out = join(cluster.folder, "stopped.jsonl");
+      using gate = new Gate();
+      [input, out] = [join(cluster.folder, "gated.jsonl"), join(cluster.folder, "stopped.jsonl")];
+      writeInput(gate);
       const run = startRun();
       let said = "";
       run.stderr?.on("data", (chunk: Buffer) => {
@@ -129,6 +133,8 @@ export function runBatchSuite(shared: () => TestCluster): void {
       const code = new Promise((resolve) => run.once("close", resolve));
       await eventually("some results", () => results().length >= 10, { withinMs: 60_000 });
       run.kill("SIGINT");
+      await eventually("it has noticed the signal", () => said.includes("no more tasks are submitted"));
+      gate.open();
       expect(await code).toBe(1);
       const done = results().length;
       expect(done).toBeLessThan(LINES);

@@ -1,6 +1,6 @@
 /** The team of orders.ts, plus agents that call others or have a model with limits. */
 import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
-import { ordersAgents } from "./orders.ts";
+import { ordersAgents, waitAsOrdered } from "./orders.ts";
 
 const prompt = { template: "You are {{agent:text}}.\nTask: {{input:text:required}}", version: 1 };
 
@@ -9,8 +9,8 @@ const echo: AgentConfig = defineAgent({
   prompt,
   capabilities: { echoing: 0.9 },
   async step(turn): Promise<StepResult> {
-    const { text, waitMs = 0 } = JSON.parse(turn.input) as { text: string; waitMs?: number };
-    await new Promise((resolve) => setTimeout(resolve, waitMs));
+    const { text } = JSON.parse(turn.input) as { text: string };
+    await waitAsOrdered(turn);
     return turn.finish({ output: text, facts: { heard: turn.transcript.length } });
   },
 });
@@ -21,8 +21,8 @@ const lead: AgentConfig = defineAgent({
   prompt,
   capabilities: { leading: 0.9 },
   async step(turn): Promise<StepResult> {
-    const { parts, waitMs = 0 } = JSON.parse(turn.input) as { parts: number; waitMs?: number };
-    const calls = Array.from({ length: parts }, (_, i) => ({ requires: { echoing: 1 }, input: { text: `${i}`, waitMs } }));
+    const { parts, ...wait } = JSON.parse(turn.input) as { parts: number; waitMs?: number; waitFor?: string };
+    const calls = Array.from({ length: parts }, (_, i) => ({ requires: { echoing: 1 }, input: { text: `${i}`, ...wait } }));
     const answers = await turn.fanOut(calls, { atOnce: parts });
     await turn.sleep("20 ms");
     const all = await turn.call("echo", { input: { text: answers.map(({ output }) => output).join() } });

@@ -1,9 +1,11 @@
 /** Agents that do what their input says, for tests of the client: hand on, stream text, return large outputs, fail, wait, or ask. */
+import { existsSync } from "node:fs";
 import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
 import { largeText } from "../support/large-text.ts";
 
 export type Errand =
-  | { readonly kind: "relay"; readonly hops: number; readonly waitMs: number }
+  /** Each hop speaks at once, but ends only when the file `waitFor` exists. */
+  | { readonly kind: "relay"; readonly hops: number; readonly waitMs: number; readonly waitFor?: string }
   | { readonly kind: "large"; readonly seed: string; readonly bytes: number }
   | { readonly kind: "fail" | "wait" | "ask" };
 
@@ -23,6 +25,8 @@ async function run(turn: Turn, other: string): Promise<StepResult> {
       turn.emit(`${turn.agent} `);
       turn.emit("speaks");
       await new Promise((resolve) => setTimeout(resolve, errand.waitMs));
+      while (errand.waitFor !== undefined && !existsSync(errand.waitFor) && !turn.signal.aborted)
+        await new Promise((resolve) => setTimeout(resolve, 20));
       return turn.step < errand.hops
         ? turn.handoff({ to: other, output: `hop ${turn.step}` })
         : turn.finish({ output: `hop ${turn.step}` });

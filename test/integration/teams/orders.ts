@@ -2,7 +2,7 @@
  * The team of the integration tests. Most tasks contain an order as JSON, so that each test decides what happens. `rooms` and `trains` are found by the text.
  * `ledger` names a file outside Triad that gets a line for every attempt.
  */
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync } from "node:fs";
 import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
 
 export interface Order {
@@ -12,6 +12,8 @@ export interface Order {
   /** Total number of steps of a walk. */
   readonly hops?: number;
   readonly waitMs?: number;
+  /** A waiter, or an agent that the lead calls, answers only when this file exists. */
+  readonly waitFor?: string;
   /** Length of a waiter's output. Each attempt returns a different text. */
   readonly outputBytes?: number;
   /** Number of attempts that throw; all of them if absent. */
@@ -41,6 +43,13 @@ function wait(ms: number, signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", end, { once: true });
     if (signal.aborted) end();
   });
+}
+
+/** Waits for the order's time, and then for its file. */
+export async function waitAsOrdered(turn: Turn): Promise<void> {
+  const { waitMs = 0, waitFor } = orderOf(turn);
+  await wait(waitMs, turn.signal);
+  while (waitFor !== undefined && !existsSync(waitFor)) await wait(20, turn.signal);
 }
 
 const template = "You are {{agent:text}}.\nKnown: {{facts:json}}\nTask: {{input:text:required}}";
@@ -77,7 +86,7 @@ const waiter: AgentConfig = defineAgent({
     note(turn, "start");
     turn.emit("waiting");
     try {
-      await wait(orderOf(turn).waitMs ?? 0, turn.signal);
+      await waitAsOrdered(turn);
     } catch (error) {
       note(turn, "aborted");
       throw error;
