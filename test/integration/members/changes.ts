@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { eventually, isAlive, type TestCluster } from "@triad/testkit";
+import { eventually, isAlive, strike, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { underLoad } from "../support/load.ts";
 import { scrape } from "../support/prometheus.ts";
@@ -12,6 +12,7 @@ import { scrape } from "../support/prometheus.ts";
 export function changesSuite(shared: () => TestCluster): void {
   const CHANGE_MS = 120_000;
   const TEST_MS = 300_000;
+  const TRIES_MAX = 5;
   let cluster: TestCluster;
 
   beforeAll(() => {
@@ -20,7 +21,13 @@ export function changesSuite(shared: () => TestCluster): void {
 
   interface Members {
     readonly leader: string;
-    readonly coordinators: readonly { readonly id: string; readonly raftId: number; readonly role: string; readonly http: string }[];
+    readonly coordinators: readonly {
+      readonly id: string;
+      readonly raftId: number;
+      readonly role: string;
+      readonly live: boolean;
+      readonly http: string;
+    }[];
   }
 
   const members = async (): Promise<Members> => (await cluster.ask("GET", "/v1/coordinators")).json as Members;
@@ -50,17 +57,49 @@ export function changesSuite(shared: () => TestCluster): void {
     return JSON.parse(ran.stdout) as Members;
   }
 
-  /** Kills a coordinator as soon as there is a learner. */
-  async function killOnceSomebodyLearns(pick: (found: Members) => string): Promise<void> {
-    await eventually("somebody learns, and a coordinator is killed", async () => {
-      const found = await members();
-      if (!found.coordinators.some(({ role }) => role === "learner")) return false;
-      const struck = pick(found);
-      const pid = (await cluster.view()).coordinators.find(({ id }) => id === struck)?.pid;
-      if (pid === undefined || !isAlive(pid)) return false;
-      process.kill(pid, "SIGKILL");
-      return true;
+  /** The coordinator that `pick` names, as soon as there is a learner. Undefined if the change has ended before one was seen. */
+  async function onceSomebodyLearns(change: Promise<unknown>, pick: (found: Members) => string) {
+    let hasEnded = false;
+    void Promise.allSettled([change]).then(() => {
+      hasEnded = true;
     });
+    const { picked } = await eventually(
+      "somebody learns, or the change ends",
+      async () => {
+        if (hasEnded) return { picked: undefined };
+        const found = await members();
+        if (!found.coordinators.some(({ role }) => role === "learner")) return false;
+        const picked = (await cluster.view()).coordinators.find(({ id }) => id === pick(found));
+        return picked !== undefined && isAlive(picked.pid) && { picked };
+      },
+      { everyMs: 20 },
+    );
+    return picked;
+  }
+
+  /** Kills a learner, and runs `work` before it is restarted. Returns false, without running `work`, if no learner was hit. */
+  async function withDeadLearner(change: Promise<unknown>, work: () => Promise<void>): Promise<boolean> {
+    const learner = await onceSomebodyLearns(change, ({ coordinators }) => coordinators.find(({ role }) => role === "learner")!.id);
+    if (learner === undefined) return false;
+    const { supervisor } = cluster.info.pids;
+    expect(strike(supervisor, "SIGSTOP")).toBe(true);
+    try {
+      expect(strike(learner.pid, "SIGKILL")).toBe(true);
+      // It may have asked for its vote already. The leader grants none to a coordinator that it counts as down.
+      const { role } = await eventually("it votes, or counts as down", async () =>
+        (await members()).coordinators.find(({ id, role, live }) => id === learner.id && (role === "voter" || !live)),
+      );
+      if (role === "learner") await work();
+      return role === "learner";
+    } finally {
+      strike(supervisor, "SIGCONT");
+    }
+  }
+
+  /** A coordinator is a learner only for a moment, so a change is repeated if the kill has missed that moment. Every try must pass its checks. */
+  async function untilHit(change: () => Promise<boolean>): Promise<void> {
+    for (let tries = 0; tries < TRIES_MAX; tries++) if (await change()) return;
+    throw new Error(`none of ${TRIES_MAX} changes was hit while it had a learner`);
   }
 
   describe("a change of the coordinators under load", () => {
@@ -92,32 +131,42 @@ export function changesSuite(shared: () => TestCluster): void {
 
     it(
       "replaces the leader although the current leader is killed during the change",
-      async () => {
-        const { leader } = await members();
-        await working(async () => {
-          await Promise.all([triad("coordinators", "replace", leader), killOnceSomebodyLearns((found) => found.leader)]);
-        });
-        expect(await ids()).not.toContain(leader);
-        await cluster.steady();
-      },
+      () =>
+        untilHit(async () => {
+          const { leader } = await members();
+          const [, isHit] = await working(() => {
+            const replacing = triad("coordinators", "replace", leader);
+            const killing = onceSomebodyLearns(replacing, (found) => found.leader).then(
+              (one) => one !== undefined && strike(one.pid, "SIGKILL"),
+            );
+            return Promise.all([replacing, killing]);
+          });
+          expect(await ids()).not.toContain(leader);
+          await cluster.steady();
+          return isHit;
+        }),
       TEST_MS,
     );
 
     it(
       "grows to five and shrinks to three although a learner is killed, and refuses a second change meanwhile",
-      async () => {
-        const before = await ids();
-        await working(async () => {
-          const scaling = triad("scale", "coordinators", "5");
-          await killOnceSomebodyLearns(({ coordinators }) => coordinators.find(({ role }) => role === "learner")!.id);
-          const refused = await cluster.ask("DELETE", `/v1/coordinators/${before[0]}`);
-          expect(refused.json).toMatchObject({ error: { code: "TRIAD_MEMBERS_CHANGING" } });
-          expect((await scaling).coordinators.filter(({ role }) => role === "voter")).toHaveLength(5);
-        });
-        await cluster.steady();
-        await working(() => triad("scale", "coordinators", "3"));
-        expect(await ids()).toHaveLength(3);
-      },
+      () =>
+        untilHit(async () => {
+          const before = await ids();
+          const [scaled, isHit] = await working(() => {
+            const scaling = triad("scale", "coordinators", "5");
+            const refusing = withDeadLearner(scaling, async () => {
+              const refused = await cluster.ask("DELETE", `/v1/coordinators/${before[0]}`);
+              expect(refused.json).toMatchObject({ error: { code: "TRIAD_MEMBERS_CHANGING" } });
+            });
+            return Promise.all([scaling, refusing]);
+          });
+          expect(scaled.coordinators.filter(({ role }) => role === "voter")).toHaveLength(5);
+          await cluster.steady();
+          await working(() => triad("scale", "coordinators", "3"));
+          expect(await ids()).toHaveLength(3);
+          return isHit;
+        }),
       TEST_MS,
     );
 
