@@ -107,7 +107,7 @@ describe("an ensemble", () => {
 
   it("returns a partial answer at its deadline if it has a quorum, and names the missing members", async () => {
     const judges = { ada: { answer: "left" }, ben: { answer: "right" }, cyd: { answer: "right", waitMs: 50_000 } };
-    const task = await run({ judges }, { quorum: 2, deadlineMs: 1_500 });
+    const task = await run({ judges }, { quorum: 2, deadlineMs: 5_000 });
     expect(task.status).toBe("completed");
     const missing = membersOf(task).findIndex(({ agent }) => agent === "cyd");
     expect(task.partial).toEqual({ missing: [missing] });

@@ -132,16 +132,25 @@ describe("a new message in a busy conversation", () => {
 });
 
 describe("a task with a start time", () => {
+  const submitIn = async (time: string): Promise<{ readonly id: string; readonly startAt: string }> => {
+    const [id = "", word = ""] = (await triad("submit", "order 4", "--to", "approver", "--start-at", time)).split(" begins at ");
+    return { id, startAt: word.trim() };
+  };
+
+  it("is queued until then, and shows the time", async () => {
+    const { id, startAt } = await submitIn("1h");
+    expect(await client.task(id)).toMatchObject({ status: "queued", startAt });
+    expect(await triad("tasks", "show", id)).toContain(`the task begins at ${startAt}`);
+    await client.cancel(id);
+  });
+
   it("starts at that time", async () => {
-    const [word, id] = (await triad("submit", "order 4", "--to", "approver", "--start-at", "3s")).split(" begins at ").reverse();
-    const startAt = word?.trim();
-    expect(await client.task(id ?? "")).toMatchObject({ status: "queued", startAt });
-    expect(await triad("tasks", "show", id ?? "")).toContain(`the task begins at ${startAt}`);
-    await statusIs(id ?? "", "waiting");
-    const [step] = (await client.task(id ?? "")).waitingFor ?? [];
+    const { id, startAt } = await submitIn("3s");
+    await statusIs(id, "waiting");
+    const [step] = (await client.task(id)).waitingFor ?? [];
     expect(step).toMatchObject({ agent: "approver" });
-    expect(Date.now()).toBeGreaterThanOrEqual(Date.parse(startAt ?? ""));
-    expect(await triad("tasks", "cancel", id ?? "")).toContain("cancelled");
+    expect(Date.now()).toBeGreaterThanOrEqual(Date.parse(startAt));
+    expect(await triad("tasks", "cancel", id)).toContain("cancelled");
   });
 
   it("is refused if the time or another field is invalid, with the name of the field", async () => {

@@ -1,6 +1,6 @@
 /** How models affect a step's time and attempts. An overloaded endpoint costs only time, and a hopeless wait is not repeated. */
 import { TriadError } from "@triad/protocol";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { defineAgent, defineTeam } from "../src/index.ts";
 import { type OverloadPorts, waitOutOverload } from "../src/services/models/overload-wait.ts";
 import { runStep, type ScriptedModel } from "../src/testing.ts";
@@ -29,8 +29,18 @@ test("waiting for an overloaded model does not count towards the step's timeout"
 });
 
 test("a step that times out in a model call names the model and the setting, and is not repeated", async () => {
-  const slow: ScriptedModel = () => new Promise((resolve) => setTimeout(() => resolve("42"), 800));
-  expect((await ask(slow, 200)).error).toEqual({
+  // The call must take nearly all of the step's time, so the clock stands still until it has begun.
+  vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const called = Promise.withResolvers<void>();
+  const slow: ScriptedModel = () => {
+    called.resolve();
+    return new Promise((resolve) => setTimeout(() => resolve("42"), 800));
+  };
+  const asked = ask(slow, 200);
+  await called.promise;
+  await vi.advanceTimersByTimeAsync(800);
+  expect((await asked).error).toEqual({
     code: "TRIAD_STEP_TIMEOUT",
     message:
       "the step did not end within its 200 ms: it was waiting for the model of its agent; to allow more time, raise the agent's `timeoutMs`",

@@ -80,11 +80,12 @@ describe("a thread", () => {
     until(() => fences.every((f) => b.outcomes.has(f) || b.verdicts.has(f)), `the end of ${fences.join(", ")}`);
 
   test("runs several steps at the same time", async () => {
-    const [slow, quick] = [run("waits", "300"), run("echo", "x")];
+    const [slow, brief, quick] = [run("waits", "60000", 20_000), run("waits", "300", 20_000), run("echo", "x", 20_000)];
     await ended(quick);
-    expect(b.outcomes.has(slow)).toBe(false);
-    await ended(slow);
-    expect(b.outcomes.get(slow)).toMatchObject({ kind: "finished", output: "waited" });
+    expect([b.started.includes(slow), b.outcomes.has(slow)]).toEqual([true, false]);
+    b.threads.abort(slow);
+    await ended(slow, brief);
+    expect(b.outcomes.get(brief)).toMatchObject({ kind: "finished", output: "waited" });
   });
 
   test("runs a dispatch that continues an earlier one, returns one that continues nothing, and fails an invalid one", async () => {
