@@ -56,6 +56,7 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
       effects: journal,
       log: pino({}, { write: (line) => logged.push(JSON.parse(line) as (typeof logged)[number]) }),
       nowMs: () => clock.monotonicMs(),
+      sleep: (ms) => new Promise<void>((resolve) => clock.schedule(ms, resolve)),
       model: () => (model ? Promise.resolve(model) : Promise.reject(new Error("no model"))),
       sdk: NO_SDK,
       emit: (_fence, text) => deltas.push(text),
@@ -339,6 +340,27 @@ describe("a step that times out or is aborted", () => {
     await b.clock.advance(SETTLE_GRACE_MS + 50);
     expect(b.outcomes.get(1)).toMatchObject({ kind: "aborted" });
     expect(b.deltas).toEqual([]);
+  });
+
+  test("does not count the time that it waits for an overloaded model, and delays no other step's timeout", async () => {
+    let calls = 0;
+    const generate = (): Promise<never> =>
+      ++calls < 3
+        ? Promise.reject(new TriadError("TRIAD_MODEL_FAILED", "status 429", { status: 429, retryable: true, retryAfterMs: 5_000 }))
+        : new Promise(() => undefined);
+    const ask: Step = async (turn) => turn.finish({ output: (await turn.generate()).text });
+    const b = bench((turn) => (turn.input === "ask" ? ask(turn) : patient(turn)), {}, { label: "busy", generate, stream: generate });
+    b.runner.run(dispatchOf(1, "a", "ask"));
+    await until(() => calls === 1, "the first call");
+    await b.clock.advance(3_300);
+    b.runner.run(dispatchOf(2, "a", ""));
+    await b.clock.advance(1_030);
+    expect([[...b.outcomes.keys()], calls]).toEqual([[2], 1]);
+    while (calls < 3) await b.clock.advance(10);
+    await b.clock.advance(980);
+    expect(b.outcomes.has(1)).toBe(false);
+    await b.clock.advance(50 + SETTLE_GRACE_MS);
+    expect(b.outcomes.get(1)).toMatchObject({ cause: "timeout" });
   });
 
   test("has its own timeout when a hundred steps run at the same time", async () => {
