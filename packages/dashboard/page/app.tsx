@@ -67,12 +67,15 @@ function Closed() {
 }
 
 function useRoute(): Route {
-  const [route, setRoute] = useState(() => parseRoute(location.hash));
+  const [firstHash] = useState(location.hash);
+  const [route, setRoute] = useState(() => parseRoute(firstHash));
   useEffect(() => {
     const read = (): void => setRoute(parseRoute(location.hash));
     addEventListener("hashchange", read);
+    // This runs after the first paint, and the address may have changed since.
+    if (location.hash !== firstHash) read();
     return () => removeEventListener("hashchange", read);
-  }, []);
+  }, [firstHash]);
   return route;
 }
 
