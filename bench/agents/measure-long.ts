@@ -80,6 +80,13 @@ async function readFigures(name: string, url: string): Promise<Figures> {
   }
 }
 
+/** The dashboard reads the timeline again after each round. */
+async function timelineFigures(url: string): Promise<Figures> {
+  const { conversation } = await askJson<{ readonly conversation: string }>(url);
+  const timeline = new URL(`/v1/conversations/${conversation}/timeline`, url).href;
+  return { ...(await readFigures("its first timeline", timeline)), ...(await readFigures("its next timeline", timeline)) };
+}
+
 interface Worked {
   readonly url: string;
   /** For each hundred: the processor time of a round, and the memory without the pages of files at its end. */
@@ -124,6 +131,7 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
     "peak MiB": system.usage().peakMib,
     "most MiB without the pages of mapped files": Math.max(...ownMib),
     ...(await readFigures("the running task's view", url)),
+    ...(await timelineFigures(url)),
   };
   say("kill -9");
   const restarts: Restart[] = [];

@@ -80,7 +80,10 @@ describe("rounds and refusals", () => {
     expect(await violations(page)).toEqual([]);
     await keepScreenshot(page, "round", WIDE);
 
+    const checks: string[] = [];
+    page.on("request", (request) => void (request.url().includes(`${long.conversation}?verify=true`) && checks.push(request.url())));
     await page.goto(`${house.url}/#/conversations/${long.conversation}`);
+    await page.getByText(`chain verified, ${last + 2} events`).waitFor();
     await page.getByLabel(`Steps 1–${last}, counter, finish`).waitFor();
     await page
       .getByRole("link", { name: /^summary, step/ })
@@ -89,6 +92,8 @@ describe("rounds and refusals", () => {
     await keepScreenshot(page, "rounds", WIDE);
     await page.getByRole("button", { name: "First" }).click();
     await page.getByRole("link", { name: "round, step 1", exact: true }).waitFor();
+    // A check reads all events, so another page of the transcript causes none.
+    expect(checks).toHaveLength(1);
 
     await page.goto(`${house.url}/#/tasks`);
     await page.getByText("only refused").click();

@@ -1,0 +1,139 @@
+/**
+ * Finds the steps and events of a task that its timeline shows. For a long task, it keeps the joined rounds and where the other events are. So a page
+ * that follows the task reads each round once.
+ */
+import { type Body, BoundedMap } from "@triad/protocol";
+import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import { goesOnIn, type Joined, join } from "./joined-rounds.ts";
+import type { Pace } from "./pace.ts";
+
+/** Most steps in one answer: as many as a chart can show and a few milliseconds can read. */
+const STEPS_MAX = 1_000;
+/** Rounds are joined, so more steps are read than shown. */
+const STEPS_READ_MAX = 20_000;
+/** A step has only a few starts. */
+const STARTS_MAX = 2 * STEPS_MAX;
+const KEPT_BYTES = 8 * 1024 * 1024;
+const GAP_BYTES = 100;
+/** A task is kept if joining has saved this many steps. */
+const ROUNDS_MIN = 100;
+
+/** How many more steps an answer may show, and read. */
+export interface Room {
+  shown: number;
+  read: number;
+}
+
+export const wholeRoom = (): Room => ({ shown: STEPS_MAX, read: STEPS_READ_MAX });
+
+export interface Outline {
+  /** The latest steps that fit, oldest first. */
+  readonly steps: readonly Joined<StepRecord>[];
+  readonly firstStep: number;
+  /** The first step of each bar → the bar's number. The last bar is the open step. */
+  readonly bars: ReadonlyMap<number, number>;
+  /** The starts of the bars and the waits in them, newest first. */
+  readonly events: readonly TaskEventRecord[];
+}
+
+/** Consecutive events that no timeline shows. */
+interface Gap {
+  from: number;
+  /** The earliest step that one of them belongs to. */
+  step: number;
+}
+
+interface Kept {
+  /** The task's last step when it was read. Fences are unique, and an undo takes back the latest steps. So its fence tells whether the rest holds. */
+  readonly last: { readonly n: number; readonly fence: number | undefined };
+  /** By their last step. */
+  readonly joined: ReadonlyMap<number, Joined<StepRecord>>;
+  /** By their last event. */
+  readonly gaps: ReadonlyMap<number, Readonly<Gap>>;
+}
+
+const firstOf = ({ n, joined }: Joined<StepRecord>): number => joined?.from ?? n;
+
+/** The length of the text in the record. Of a stored text, that is only the beginning. */
+const lengthOf = (body: Body): number => (typeof body === "string" ? body : body.head).length;
+
+export class Outlines {
+  private readonly state: StateReader;
+  private readonly kept = new BoundedMap<Kept>(KEPT_BYTES);
+
+  constructor(state: StateReader) {
+    this.state = state;
+  }
+
+  /** Takes the steps from `room`. */
+  async read(task: TaskRecord, room: Room, pace: Pace): Promise<Outline> {
+    const fenceAt = (n: number): number | undefined => this.state.step(task.id, n)?.fences[0];
+    const last = { n: task.steps, fence: fenceAt(task.steps) };
+    const found = this.kept.get(task.id);
+    const kept = found !== undefined && found.last.n <= task.steps && fenceAt(found.last.n) === found.last.fence ? found : undefined;
+    const steps = await this.latestSteps(task, room, pace, kept);
+    const firstStep = steps[0] === undefined ? task.steps + 1 : firstOf(steps[0]);
+    const bars = new Map(steps.map((step) => [firstOf(step), step.n])).set(task.steps + 1, task.steps + 1);
+    const { events, gaps } = await this.shownEvents(task, { firstStep, bars }, pace, kept);
+    if (last.fence !== undefined && task.steps + 1 - firstStep - steps.length >= ROUNDS_MIN) {
+      // A bar shows no output.
+      const joined = steps.filter((step) => step.joined !== undefined).map((step) => ({ ...step, output: "" }));
+      const bytes = 2 * JSON.stringify(joined).length + GAP_BYTES * gaps.size;
+      this.kept.set(task.id, { last, joined: new Map(joined.map((step) => [step.n, step])), gaps }, bytes);
+    }
+    return { steps, firstStep, bars, events };
+  }
+
+  /** Rounds are joined, except those with more to show: a second start, or a call of an agent. */
+  private async latestSteps(task: TaskRecord, room: Room, pace: Pace, kept: Kept | undefined): Promise<readonly Joined<StepRecord>[]> {
+    const isPlain = ({ n, start }: StepRecord): boolean => start <= 1 && (this.state.journal(task.id, n, 0)?.calls ?? 0) === 0;
+    const steps: Joined<StepRecord>[] = [];
+    for (let n = task.steps; n >= 1 && room.read > 0; ) {
+      const step = kept?.joined.get(n) ?? this.state.step(task.id, n);
+      if (step === undefined) break;
+      const later = steps.at(-1);
+      if (later !== undefined && goesOnIn(step, later) && isPlain(step) && isPlain(later)) steps[steps.length - 1] = join(step, later);
+      else if (steps.length < room.shown) steps.push(step);
+      else break;
+      room.read -= n + 1 - firstOf(step);
+      n = firstOf(step) - 1;
+      if (pace.took(lengthOf(step.output))) await pace.rest();
+    }
+    room.shown -= steps.length;
+    return steps.reverse();
+  }
+
+  /** Reads backwards, so that the events of omitted steps are not read. */
+  private async shownEvents(
+    task: TaskRecord,
+    { firstStep, bars }: Pick<Outline, "firstStep" | "bars">,
+    pace: Pace,
+    kept: Kept | undefined,
+  ): Promise<Pick<Outline, "events"> & Pick<Kept, "gaps">> {
+    // A retry may have taken back steps after the last one.
+    const isShown = ({ event, step }: TaskEventRecord): boolean =>
+      event === "waiting" || (event === "routed" && (step > task.steps || bars.has(step)));
+    const events: TaskEventRecord[] = [];
+    const gaps = new Map<number, Gap>();
+    let open: Gap | undefined;
+    for (let [n, starts] = [task.events, 0]; n >= 1 && starts < STARTS_MAX; ) {
+      const gap = kept?.gaps.get(n);
+      const event = gap === undefined ? this.state.taskEvent(task.id, n) : undefined;
+      if (gap === undefined && (event === undefined || event.event === "accepted")) break;
+      const { from, step } = gap ?? { from: n, step: event?.step || Number.POSITIVE_INFINITY };
+      if (step < firstStep) break;
+      if (event !== undefined && isShown(event)) {
+        events.push(event);
+        if (event.event === "routed") starts++;
+        open = undefined;
+      } else if (open === undefined) {
+        open = { from, step };
+        gaps.set(n, open);
+      } else Object.assign(open, { from, step: Math.min(step, open.step) });
+      n = from - 1;
+      if (pace.took()) await pace.rest();
+    }
+    return { events, gaps };
+  }
+}
