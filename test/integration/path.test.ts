@@ -225,7 +225,8 @@ describe("requests and tasks", () => {
     // The leader writes a Tick a second after the last command, so one try can see a change. If explaining wrote anything, every try would.
     await eventually("the state is the same before and after explaining", async () => {
       const before = await hashes();
-      for (const url of cluster.info.http) for (const body of [voting, text, skill]) await explain(url, body);
+      for (const url of cluster.info.http)
+        for (const body of [voting, text, skill]) await explain(url, { ...body, input: `${body.input} ${randomUUID()}` });
       return before[0] !== undefined && [...before, ...(await hashes())].every((hash) => hash === before[0]);
     });
   });

@@ -32,7 +32,8 @@ it.each([
 ])("at a utilization of %s and with NODE_OPTIONS=%j, a semi-space of `triad dev` grows to %i MiB", async (BUSY, NODE_OPTIONS, mib) => {
   const env = { ...process.env, BUSY, NODE_OPTIONS };
   // V8 would learn that these objects live long, and create them in the old generation.
-  const flags = ["--no-allocation-site-pretenuring", "--input-type=module"];
+  // Its own limit depends on the machine's memory, so the test sets one.
+  const flags = ["--no-allocation-site-pretenuring", "--max-heap-size=4096", "--input-type=module"];
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, "--eval", PROGRAM], { env });
   expect(Number(stdout)).toBe(mib);
 });

@@ -356,7 +356,7 @@ describe("a step that times out or is aborted", () => {
     b.runner.run(dispatchOf(2, "a", ""));
     await b.clock.advance(1_030);
     expect([[...b.outcomes.keys()], calls]).toEqual([[2], 1]);
-    while (calls < 3) await b.clock.advance(10);
+    while (calls < 3 && !b.outcomes.has(1)) await b.clock.advance(10);
     await b.clock.advance(980);
     expect(b.outcomes.has(1)).toBe(false);
     await b.clock.advance(50 + SETTLE_GRACE_MS);

@@ -10,7 +10,7 @@ import type { Pace } from "./pace.ts";
 
 /** Most steps in one answer: as many as a chart can show and a few milliseconds can read. */
 const STEPS_MAX = 1_000;
-/** Rounds are joined, so more steps are read than shown. */
+/** Rounds are joined, so more steps are read than shown. A kept bar is shown whole, also if it goes further back. */
 const STEPS_READ_MAX = 20_000;
 /** A step has only a few starts. */
 const STARTS_MAX = 2 * STEPS_MAX;
