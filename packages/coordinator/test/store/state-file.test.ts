@@ -59,30 +59,29 @@ it.runIf(existsSync("/proc/self/smaps"))("pages of old records leave the memory,
   expect([readCheckpoint(stateFolder(dir))?.index, readKeys(stateFolder(dir), "effect/").length]).toEqual([6 * RECORDS, 6 * RECORDS]);
 });
 
-it("reads and copies work at any moment", async () => {
-  const store = StateStore.open(stateFolder(dir), fail);
-  await fill(store, 2);
-  // Reads between all promises that follow the write, and so also while the file closes.
-  const saved = store.durableIndex;
-  const dropped = Object.getPrototypeOf(store).flushed as (part: unknown) => void;
-  let copied: Promise<{ readonly index: number }> | undefined;
-  const readOften = async (): Promise<void> => {
-    for (let i = 0; i < 50; i++) {
-      await Promise.resolve();
+it.each([0, 1, 2, 3, 4, 5, 6])(
+  "a read and a copy work if they begin %i promises after a checkpoint has reached the disk",
+  async (promises) => {
+    const store = StateStore.open(stateFolder(dir), fail);
+    await fill(store, 2);
+    const saved = store.durableIndex;
+    const readLater = async (): Promise<{ readonly index: number }> => {
+      for (let i = 0; i <= promises; i++) await Promise.resolve();
       expect(store.get(keyOf(saved), false)).toEqual(recordOf(saved));
-      if (i === 1) copied ??= store.copyRecordsTo(join(dir, "copy"));
-    }
-  };
-  const reads: Promise<void>[] = [];
-  Object.assign(store, {
-    flushed(part: unknown): void {
-      dropped.call(store, part);
-      reads.push(readOften());
-    },
-  });
-  await fill(store, 5);
-  await Promise.all(reads);
-  expect([reads.length, (await copied)?.index]).toEqual([5, 3 * RECORDS]);
-  await store.close();
-  expect([join(dir, "copy"), stateFolder(dir)].map((folder) => readKeys(folder, "effect/").length)).toEqual([3 * RECORDS, 7 * RECORDS]);
-});
+      return store.copyRecordsTo(join(dir, "copy"));
+    };
+    // The store calls this right before it opens the file again.
+    const flushed = Object.getPrototypeOf(store).flushed as (part: unknown) => void;
+    let copied: ReturnType<typeof readLater> | undefined;
+    Object.assign(store, {
+      flushed(part: unknown): void {
+        flushed.call(store, part);
+        copied ??= readLater();
+      },
+    });
+    await fill(store, 2);
+    expect((await copied)?.index).toBe(3 * RECORDS);
+    await store.close();
+    expect([join(dir, "copy"), stateFolder(dir)].map((folder) => readKeys(folder, "effect/").length)).toEqual([3 * RECORDS, 4 * RECORDS]);
+  },
+);

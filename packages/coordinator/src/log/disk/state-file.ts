@@ -26,35 +26,31 @@ const inodeIn = (folder: string): bigint | undefined => statSync(`${folder}/data
 
 export class StateFile {
   readonly home: string;
+  /** Do not keep it over an `await`. */
+  db: Database;
   private readonly inode: bigint | undefined;
-  private opened: Database | undefined;
   private bytes = 0;
 
   /** @param home where the folder will be moved to while it is open */
   constructor(folder: string, home: string = folder) {
-    this.opened = openDatabase(folder);
+    this.db = openDatabase(folder);
     this.inode = inodeIn(folder);
     this.home = home;
-  }
-
-  /** Do not keep it over an `await`. */
-  get db(): Database {
-    this.opened ??= openDatabase(this.home);
-    return this.opened;
   }
 
   wrote(bytes: number): void {
     this.bytes += bytes;
   }
 
-  /** Call this while nothing writes or copies. Reads may come at any moment. */
+  /** Call this while nothing writes or copies. `db` is replaced before it returns its promise. */
   async releasePages(): Promise<void> {
     // Until a received state has been moved, its home holds the state before it.
     if (this.bytes < REOPEN_BYTES || inodeIn(this.home) !== this.inode) return;
-    const { db } = this;
     this.bytes = 0;
-    this.opened = undefined;
-    await db.close();
-    this.opened ??= openDatabase(this.home);
+    const closed = this.db.close();
+    // `close` would do this a few promises later. A read in between would fail, or would need a second handle on the same file.
+    (this.db as Database & { readonly env: { close(): void } }).env.close();
+    this.db = openDatabase(this.home);
+    await closed;
   }
 }
