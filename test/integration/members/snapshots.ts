@@ -129,8 +129,13 @@ export function snapshotsSuite(shared: () => TestCluster): void {
         const log = readFileSync(join(cluster.dataDir, "logs", `${victim.id}.log`), "utf8");
         return /TRIAD_STORE_CORRUPT.*The applied state next to .* but the log begins at entry \d+/.test(log);
       });
-      await load();
-      await load();
+      const endOfLog = ({ id }: Coordinator): string =>
+        `${id}: ${readFileSync(join(cluster.dataDir, "logs", `${id}.log`), "utf8").slice(-3_000)}`;
+      await load()
+        .then(load)
+        .catch((error: unknown) => {
+          throw new Error(`without ${victim.id}, the logs end with\n${view.coordinators.map(endOfLog).join("\n")}`, { cause: error });
+        });
     });
   });
 }
