@@ -80,7 +80,7 @@ async function readFigures(name: string, url: string): Promise<Figures> {
   }
 }
 
-/** The dashboard reads the timeline again after each round. */
+/** The dashboard reads the timeline again each second while the task runs. */
 async function timelineFigures(url: string): Promise<Figures> {
   const { conversation } = await askJson<{ readonly conversation: string }>(url);
   const timeline = new URL(`/v1/conversations/${conversation}/timeline`, url).href;

@@ -23,6 +23,8 @@ const COMMIT_MS_MAX = 60_000;
 
 /** Time for the load to become steady. The kill comes up to a second later, so that it meets any moment between two checkpoints. */
 const BUSY_MS = 5_000;
+/** A turn is repeated if the leader changes before the kill. This limits the turns. */
+const TURNS_A_KILL = 3;
 
 /** @param conversations kept busy meanwhile, by clients of the followers */
 export async function measureFailover(
@@ -32,8 +34,10 @@ export async function measureFailover(
   say: (text: string) => void,
 ): Promise<Failover> {
   const samplesMs: number[] = [];
-  while (samplesMs.length < kills) {
+  for (let turns = 1; samplesMs.length < kills; turns++) {
     const n = samplesMs.length + 1;
+    if (turns > TURNS_A_KILL * kills)
+      throw new Error("the leader keeps changing without a kill; repeat the benchmark on a quieter machine");
     const view = await cluster.steady();
     const survivors = view.coordinators.filter(({ id }) => id !== view.leader).map(({ http }) => http);
     using load = new Load(survivors);
