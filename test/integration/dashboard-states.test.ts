@@ -135,8 +135,6 @@ describe("a conversation", () => {
     await using h = played();
     await using one = await open(h, "#/");
     const { page } = one;
-    // The page follows its address only from a moment after it has loaded.
-    await page.getByText("live, from c1").waitFor();
     await refuse(page, "/v1/conversations/c-1");
     h.api.step = async () => stepOf(h, "hotels");
     await page.goto(`${new URL(page.url()).origin}/${hash}`);

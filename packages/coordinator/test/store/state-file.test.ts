@@ -59,18 +59,18 @@ it.runIf(existsSync("/proc/self/smaps"))("pages of old records leave the memory,
   expect([readCheckpoint(stateFolder(dir))?.index, readKeys(stateFolder(dir), "effect/").length]).toEqual([6 * RECORDS, 6 * RECORDS]);
 });
 
-it.each([0, 1, 2, 3, 4, 5, 6])(
+it.each([0, 1, 2, 3, 4, 5, 6, 7])(
   "a read and a copy work if they begin %i promises after a checkpoint has reached the disk",
   async (promises) => {
     const store = StateStore.open(stateFolder(dir), fail);
     await fill(store, 2);
     const saved = store.durableIndex;
     const readLater = async (): Promise<{ readonly index: number }> => {
-      for (let i = 0; i <= promises; i++) await Promise.resolve();
+      for (let i = 0; i < promises; i++) await Promise.resolve();
       expect(store.get(keyOf(saved), false)).toEqual(recordOf(saved));
       return store.copyRecordsTo(join(dir, "copy"));
     };
-    // The store calls this right before it opens the file again.
+    // The store calls this right before it opens the file again. A copy that begins at once must keep it from that.
     const flushed = Object.getPrototypeOf(store).flushed as (part: unknown) => void;
     let copied: ReturnType<typeof readLater> | undefined;
     Object.assign(store, {

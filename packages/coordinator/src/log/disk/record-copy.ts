@@ -3,16 +3,14 @@
  * lmdb's compacting copy keeps those parts, and crashes when it is written to later (state-store.ts).
  */
 import { setImmediate } from "node:timers/promises";
-import type { RootDatabase } from "lmdb";
-
-type State = RootDatabase<Uint8Array, string>;
+import type { Database } from "./state-file.ts";
 
 /** What is copied between two iterations of the event loop. */
 const SLICE_RECORDS = 2_000;
 const SLICE_BYTES: number = 2 * 1024 * 1024;
 
 /** Copies the records as they are now, whatever is written meanwhile. `to` must be empty, and is closed afterwards. */
-export async function copyRecords(from: State, to: State): Promise<void> {
+export async function copyRecords(from: Database, to: Database): Promise<void> {
   const transaction = from.useReadTransaction();
   const records = from.getRange({ transaction })[Symbol.iterator]();
   const copySlice = (): boolean => {
