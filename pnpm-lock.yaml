@@ -287,9 +287,6 @@ importers:
       stopword:
         specifier: 3.1.5
         version: 3.1.5
-      undici:
-        specifier: 8.14.1
-        version: 8.14.1
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -363,9 +360,6 @@ importers:
       stopword:
         specifier: 'catalog:'
         version: 3.1.5
-      undici:
-        specifier: 'catalog:'
-        version: 8.14.1
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -376,6 +370,9 @@ importers:
       '@types/stopword':
         specifier: 'catalog:'
         version: 2.0.3
+      undici:
+        specifier: 'catalog:'
+        version: 8.14.1
 
   packages/cli:
     dependencies:

@@ -1,6 +1,8 @@
 /** Joining the pieces of a stream must not change the answer. The endpoint is simulated. */
 import { ReadableStream as WebStream } from "node:stream/web";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
+import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai-sdk/provider";
+import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -56,10 +58,33 @@ test("a model that can't stream gives its text in one piece", async () => {
   const doGenerate = {
     content: [{ type: "text" as const, text: "Hello." }],
     finishReason: { unified: "stop" as const, raw: "stop" },
-    usage: { inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } },
+    usage: USAGE,
     warnings: [],
   };
   const pieces: string[] = [];
   await objectModel("m", new MockLanguageModelV4({ doGenerate })).stream(request, signal, (piece) => pieces.push(piece));
   expect(pieces).toEqual(["Hello."]);
+});
+
+const USAGE = { inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } };
+
+test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
+  [{ unified: "stop", raw: undefined }, true],
+  [{ unified: "other", raw: "eos" }, true],
+  [{ unified: "other", raw: "insufficient_system_resource" }, false],
+  [{ unified: "other", raw: undefined }, false],
+  [{ unified: "interrupted", raw: undefined }, false],
+  [{ unified: "error", raw: "MALFORMED_FUNCTION_CALL" }, false],
+  [undefined, false],
+])("a stream that ends with %j is whole: %s", async (finishReason, isWhole) => {
+  const chunks: LanguageModelV4StreamPart[] = [
+    { type: "text-start", id: "t" },
+    { type: "text-delta", id: "t", delta: "Your refund is 1" },
+    ...(finishReason === undefined ? [] : [{ type: "finish", finishReason, usage: USAGE } as const]),
+  ];
+  const model = objectModel("m", new MockLanguageModelV4({ doStream: async () => ({ stream: simulateReadableStream({ chunks }) }) }));
+  const bySdk = async (): Promise<unknown> => (await model.sdk?.doStream({ prompt: [] }))?.stream.pipeTo(new WritableStream());
+  const ends = await Promise.allSettled([model.stream(request, signal, () => undefined), bySdk()]);
+  const failure = { reason: { code: "TRIAD_MODEL_FAILED", message: expect.stringContaining("incomplete"), details: { retryable: true } } };
+  expect(ends).toMatchObject(Array(2).fill(isWhole ? { status: "fulfilled" } : failure));
 });

@@ -1,6 +1,8 @@
 /** Endpoints that behave in ways the AI SDK does not expect. They are simulated by a server on loopback. */
+import { execFile } from "node:child_process";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { freePorts } from "@triad/testkit";
 import { generateText, Output } from "ai";
@@ -347,4 +349,18 @@ test("a model may take longer than the timeout of `fetch` for other requests", a
     setGlobalDispatcher(before);
     await impatient.close();
   }
+});
+
+test("loading the adapters makes no dispatcher for `fetch`, and replaces none", async () => {
+  const adapters = ["models/ai-sdk-model.ts", "mcp/mcp-tools.ts"].map((file) => import.meta.resolve(`../src/adapters/${file}`));
+  // As Node 22 has it: its own dispatcher, which may be a proxy, is only at the older place.
+  const program = `
+    const [older, newer] = [1, 2].map((n) => Symbol.for("undici.globalDispatcher." + n));
+    void Headers;
+    const own = globalThis[older];
+    globalThis[newer] = undefined;
+    for (const file of ${JSON.stringify(adapters)}) await import(file);
+    console.log(globalThis[older] === own, globalThis[newer]);`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
+  expect(stdout).toBe("true undefined\n");
 });

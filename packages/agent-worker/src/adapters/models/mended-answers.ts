@@ -7,6 +7,7 @@
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4Content, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
+import { checkEnd } from "./good-ends.ts";
 
 /** Makes the ids of one answer unique. The first call with an id keeps it. */
 class Ids {
@@ -24,6 +25,7 @@ export const mendedAnswers: LanguageModelMiddleware = {
   specificationVersion: "v4",
   wrapGenerate: async ({ doGenerate, params }) => {
     const answer = await doGenerate();
+    checkEnd(answer.finishReason, false);
     const ids = new Ids();
     return { ...answer, content: answer.content.filter((part) => isAllowed(part, params)).map((part) => mendedCall(part, ids)) };
   },
