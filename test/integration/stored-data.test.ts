@@ -17,10 +17,16 @@ const archives = globSync("*.tar.zst", { cwd: store }).toSorted();
 /** More data of each release, which may lie beside the checkout. `scripts/test released` opens all of it. */
 const beside = resolve(root, "../shared/release");
 const isWhole = process.env["TRIAD_TEST_RELEASED"] !== undefined;
-/** The arguments of each check there. */
-const MORE: readonly (readonly [string, ...string[]])[] = isWhole
-  ? [["released-a.tar.zst"], ["released-b9559bf-a.tar.zst"], ["released-833c77cc-a.tar.zst"]]
-  : [["released-833c77cc-a.tar.zst", "--only", "dev"]];
+/** The archive, the program and the further arguments of each check there. */
+const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
+  ? [
+      ["released-a.tar.zst", "check.ts"],
+      ["released-b9559bf-a.tar.zst", "check.ts"],
+      ["released-833c77cc-a.tar.zst", "check.ts"],
+      ["released-c4d135e1-a.tar.zst", "check.ts"],
+      ["released-c4d135e1-chats-a.tar.zst", "agents/check.mjs"],
+    ]
+  : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
 /** Its data is opened from beside the checkout. Two copies can't run at once, because they have stored the same port for their nats-server. */
 const doubled = existsSync(beside) ? `work-${isWhole ? "ebfefac" : "833c77cc"}.tar.zst` : undefined;
 /** Otherwise one archive of each release. */
@@ -42,10 +48,11 @@ afterAll(async () => {
 async function saidOf(
   folder: string,
   archive: string,
+  program: string,
   ...more: readonly string[]
 ): Promise<{ readonly said: string; readonly left: readonly number[] }> {
   const mark = randomUUID();
-  const args = [join(folder, "check.ts"), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
+  const args = [join(folder, program), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
   const env = markedEnvironment(mark, folder === beside ? KEEP_COMPILED_CODE : {});
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   checks.set(mark, child);
@@ -59,7 +66,7 @@ describe("the stored data of a released version", () => {
     expect(archives.filter((name) => name.startsWith("work-"))).toHaveLength(FEATURE_LEVEL));
 
   it.concurrent.each(opened)("can be opened and continued: %s", async (archive) => {
-    expect(await saidOf(store, archive)).toEqual({ said: expect.stringMatching(/^\d{2,} passed, 0 failed\n$/), left: [] });
+    expect(await saidOf(store, archive, "check.ts")).toEqual({ said: expect.stringMatching(/^\d{2,} passed, 0 failed\n$/), left: [] });
   });
 
   it.runIf(existsSync(beside)).concurrent.for(MORE)("can be opened and continued, with work of every kind: %s", async (more, test) => {

@@ -1,7 +1,6 @@
-/** A tool loop that waits for an approval moves between the code of the last release and today's. It repeats no call, although its results were cut. */
+/** A tool loop that waits for an approval goes from the code of a release to today's. It repeats no call, although its results were cut. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Dispatch } from "@triad/protocol";
 import { ModelServer } from "@triad/testkit";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import * as today from "../../packages/agent-worker/src/index.ts";
@@ -28,7 +27,7 @@ const CONTEXT = 6_000;
 const upTo = (from: number): number[] => Array.from({ length: ROUNDS + 1 - from }, (_, i) => from + i);
 const WORK = { rounds: ROUNDS, text: "I read on.", result: (n: number) => (n % 7 === 0 ? { lines: [fileOf(n, 900)] } : fileOf(n, 120)) };
 
-type Worker = "released" | "today at level 2" | "today at level 3";
+type Worker = "released" | "today";
 
 function start(loop: ToolLoop, worker: Worker): Promise<StepOutcome> {
   const startOld: typeof startStep = (_team, dispatch, given) => {
@@ -42,14 +41,14 @@ function start(loop: ToolLoop, worker: Worker): Promise<StepOutcome> {
   loop.starter = worker === "released" ? startOld : startStep;
   // With the same version, a call with another input is not taken for a reworded one.
   loop.version = "0001";
-  const level: Partial<Dispatch> = worker === "today at level 3" ? {} : { level: 2 };
-  return loop.start(level);
+  // The step has begun at feature level 2, so its view is not pinned.
+  return loop.start(worker === "released" ? { level: 2 } : { unpinned: true });
 }
 
 describe.each(FORMS)("%s", (form) => {
   test.each<[Worker[], Partial<Loop>]>([
-    [["released", "today at level 2", "released", "today at level 3"], {}],
-    [["today at level 2", "released", "today at level 3", "today at level 3"], { system: () => `It is ${new Date().toISOString()}.` }],
+    [["released", "released", "released", "today"], {}],
+    [["released", "today", "today", "today"], { system: () => `It is ${new Date().toISOString()}.` }],
   ])("goes on at %j", async (workers, more) => {
     const loop = new ToolLoop({ form, ...WORK, tool: { needsApproval: ({ n }: { n: number }) => n % 10 === 0 }, ...more }, CONTEXT);
     const ends: string[] = [];

@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { type AnyTeamConfig, defineAgent, defineTeam, digestOf, manifestOf, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { variantViews } from "../../packages/coordinator/src/api/views/variant-view.ts";
-import { teamTooNew } from "../../packages/coordinator/src/rules/released/older-levels.ts";
 import { placeOf } from "../../packages/coordinator/src/rules/state/version-choice.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
@@ -183,10 +182,4 @@ it("a test gets the prompt as written, or the variant that it names", async () =
   ]);
   expect((await runStep(teamWith(), "clerk", { input: "x", variant: "good" })).output).toBe("plain\n\ngood");
   await expect(systemOf({ variant: "brif" })).rejects.toThrow('no agent has a variant "brif"');
-});
-
-it.each([{ variants: VARIANTS }, { scores: { fine: () => 1 } }, { failover: true }])("a team with %j needs feature level 3", (more) => {
-  const manifest = manifestOf(defineTeam({ name: "desk", agents: [agent("clerk")], ...more }));
-  const codeAt = (level: number) => teamTooNew(level, { type: "RegisterTeam", manifest, digest: "" })?.code;
-  expect([codeAt(2), codeAt(3)]).toEqual(["TRIAD_NOT_AVAILABLE", undefined]);
 });

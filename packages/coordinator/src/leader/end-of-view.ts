@@ -6,7 +6,7 @@ import type { StateReader } from "../rules/state/state-reader.ts";
 export function endOfView(tx: StateReader, view: PinnedView): Pick<DispatchBody, "eventsTotal" | "root" | "newer" | "unpinned"> {
   const { conversation, sees, isPinned } = view;
   const { id, events, root } = conversation;
-  if (!isPinned) return { eventsTotal: events, root, ...(tx.level() < 3 ? {} : { unpinned: true }) };
+  if (!isPinned) return { eventsTotal: events, root, unpinned: true };
   if (sees >= events) return { eventsTotal: events, root };
   return { eventsTotal: sees, root: tx.event(id, sees)?.id ?? "", newer: { seq: events, root, answered: answersOf(tx, view) } };
 }

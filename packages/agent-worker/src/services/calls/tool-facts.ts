@@ -4,7 +4,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { FactsDelta, Json } from "@triad/protocol";
-import { deepFreeze } from "../../core/index.ts";
 import { factsOf } from "../results/step-result.ts";
 
 type Facts = Readonly<Record<string, Json>>;
@@ -21,13 +20,10 @@ export interface CallFacts {
 
 export class ToolFacts {
   private readonly known: () => Facts;
-  private readonly mayChange: boolean;
   private readonly kept: FactsDelta[] = [];
 
-  /** @param mayChange false while the cluster can't record changes. The copies are frozen then. */
-  constructor(known: () => Facts, mayChange: boolean) {
+  constructor(known: () => Facts) {
     this.known = known;
-    this.mayChange = mayChange;
   }
 
   /** The changes of all calls. */
@@ -47,7 +43,6 @@ export class ToolFacts {
         latest = own;
         return () => {
           own.copy ??= Object.assign(Object.create(null) as Record<string, Json>, structuredClone(before()));
-          if (!this.mayChange) deepFreeze(own.copy);
           return own.copy;
         };
       },

@@ -6,8 +6,8 @@ import type { DeliveredResults } from "./delivered-results.ts";
 const TIME_READS_MANY = 16;
 
 /** Undos don't count. */
-export function checkCount(n: number, { undoes, undos, level = 0 }: Dispatch, delivered: DeliveredResults): void {
-  if ((undoes === true && level >= 3) || n - (undos?.count ?? 0) <= limits.EFFECTS_MAX) return;
+export function checkCount(n: number, { undoes, undos }: Dispatch, delivered: DeliveredResults): void {
+  if (undoes === true || n - (undos?.count ?? 0) <= limits.EFFECTS_MAX) return;
   const { answers, toolResults, timeReads } = delivered;
   const sentences = [`more than ${limits.EFFECTS_MAX} effects in one step; hand off the rest, to the same agent if you like`];
   if (answers > 1 && answers + toolResults > limits.EFFECTS_MAX / 2)

@@ -8,11 +8,10 @@ const MODEL_LENGTH_MAX = 512;
 let reports = 0;
 
 export function recordPaid(
-  { task, step, member, fence, level = 0 }: Dispatch,
+  { task, step, member, fence }: Dispatch,
   recorder: EffectRecorder,
   { model, ...paid }: Pick<CallPaid, "usage" | "effect"> & { readonly model: string | undefined },
 ): void {
-  if (level < 3) return;
   const named = model === undefined ? {} : { model: model.slice(-MODEL_LENGTH_MAX).toWellFormed() };
   void recorder.record({ type: "CallPaid", task, step, member, fence, n: ++reports, ...paid, ...named }, COMMAND_BYTES + MODEL_LENGTH_MAX);
 }

@@ -2,8 +2,8 @@
 import type { Dispatch } from "@triad/protocol";
 
 /** Whether the step began at feature level 3 or later. Its facts and events are those of its first start. */
-export function isPinned({ level = 0, unpinned }: Dispatch): boolean {
-  return level >= 3 && unpinned !== true;
+export function isPinned({ unpinned }: Dispatch): boolean {
+  return unpinned !== true;
 }
 
 /** After which results `turn.now()` moves on. */

@@ -106,9 +106,8 @@ export class UndoWork {
     if (reached === undefined || undo === undefined) return "the code does not make this call any more, or has no `undo` for it";
     const { call, invoke, delivered } = reached;
     if (record.outcome !== undefined && wasMade(record.outcome)) return "it has happened, but its result could not be stored";
-    // U2. A leader of the previous release does not say which key the call had.
-    if (delivered === undefined && (call.onDoubt !== "sameKey" || (this.dispatch.level ?? 0) < 3))
-      return "it may have happened, and has no result";
+    // Follows U2.
+    if (delivered === undefined && call.onDoubt !== "sameKey") return "it may have happened, and has no result";
     const resultOf = (): unknown =>
       delivered === undefined ? invoke(effectKey(this.dispatch, record.n, record.round ?? 0)) : delivered.result;
     const undoOnce = async (key: string): Promise<null> => {
@@ -124,8 +123,8 @@ export class UndoWork {
 
   /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
   private mayHaveHappened({ undo, outcome, doubt, again }: RecordedEffect, call: EffectCall | undefined): boolean {
-    // An edit may have added the `undo`. And a leader of the previous release does not mark calls without an outcome.
-    if (outcome === undefined) return undo === true || (call?.undo !== undefined && (this.dispatch.level ?? 0) < 3);
+    if (outcome === undefined) return undo === true;
+    // An edit may have added the `undo`.
     if (outcome.kind === "returned") return undo === true || (call?.undo !== undefined && again !== true);
     // Earlier releases did not record the doubt.
     return undo === true && (doubt === true || (call !== undefined && isUncertain(call, recordToError(outcome.error))));

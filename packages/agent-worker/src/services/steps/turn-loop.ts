@@ -73,11 +73,6 @@ export class TurnLoop {
 
   async round(): Promise<StepResult> {
     const { turn, dispatch, definition, surroundings, generation } = this.ports;
-    if ((dispatch.level ?? 0) < 3)
-      throw new TriadError(
-        "TRIAD_NOT_AVAILABLE",
-        "an agent with `instructions` needs a cluster at feature level 3; `triad level` shows its level",
-      );
     if (dispatch.ensemble) return this.asMember();
     const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * contextTokensOf(definition));
     return round({

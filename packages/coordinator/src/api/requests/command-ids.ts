@@ -1,14 +1,8 @@
-/** Checks the ids that a caller has put into a command, before a process that can't read them gets it. */
+/** Checks the ids that a caller has put into a command. */
 import { type Command, isId, limits, nameIn, TriadError } from "@triad/protocol";
-import { needsLevel } from "../../rules/released/older-levels.ts";
 
-const ADDRESSES_LEVEL = 3;
-
-/**
- * @param workersLevel the highest level that all running workers support
- * @throws TriadError TRIAD_BAD_REQUEST, TRIAD_NOT_AVAILABLE
- */
-export function checkIds(command: Command, level: number, workersLevel: () => number): void {
+/** @throws TriadError TRIAD_BAD_REQUEST */
+export function checkIds(command: Command): void {
   const { task, conversation, schedule, key }: Readonly<Record<string, unknown>> = { ...command };
   const isNew = command.type === "OpenTask" || command.type === "AddSchedule";
   // The key of a new task is its idempotency key.
@@ -19,8 +13,5 @@ export function checkIds(command: Command, level: number, workersLevel: () => nu
         "TRIAD_BAD_REQUEST",
         `A name with @ has letters, digits and ._:~+-, and at most ${limits.ID_LENGTH_MAX} characters.`,
       );
-    needsLevel(ADDRESSES_LEVEL, level, "Names with @ can be used");
-    if (isNew && workersLevel() < ADDRESSES_LEVEL)
-      throw new TriadError("TRIAD_NOT_AVAILABLE", "Names with @ can be used once every worker of the cluster runs this version.");
   }
 }

@@ -3,7 +3,6 @@ import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { idOf } from "../../api/http/access-check.ts";
-import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { observed } from "../chats/history.ts";
 import { answersTo, openQuestions } from "../parts/questions.ts";
@@ -109,7 +108,7 @@ async function answer(session: Session, name: string, message: Message, key: str
   return {
     task: task.id,
     answered: question.id,
-    complaint: await session.answer(question, textOf(message), findsChatsByKey(session.ports.level()) ? key : shared, user),
+    complaint: await session.answer(question, textOf(message), shared, user),
   };
 }
 

@@ -10,7 +10,6 @@
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import type { SubmitRequest } from "../../api/requests/api.ts";
-import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { answersTo } from "../parts/questions.ts";
@@ -67,7 +66,7 @@ class ChatMessage {
     this.digests = new ChatDigests(request, ports.sha256);
     this.lastAnswer = said.findLastIndex(({ by }) => by === "assistant");
     const byKey = this.digests.wholeByKey();
-    const digest = findsChatsByKey(ports.level()) || ports.state.request(byKey) !== undefined ? byKey : this.digests.whole();
+    const digest = ports.state.request(byKey) !== undefined ? byKey : this.digests.whole();
     const chat = this.digests.chat(said, after);
     this.sender = { digest, chat, ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}) };
     const ofChat = `${FROM_CHAT}${chat.slice(0, DIGITS)}`;
@@ -100,9 +99,7 @@ class ChatMessage {
     if (request.after !== undefined) return this.follow(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean => sender.repeats === true && answersTo(state, task).includes(answerId.whole);
     const earlier = earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
-    const taken = (await this.takeUnfinished(earlier)) ?? (await this.takeAfter(earlier));
-    if (findsChatsByKey(ports.level())) await this.session.note(digests.chatByKey(request.said), taken.task);
-    return taken;
+    return (await this.takeUnfinished(earlier)) ?? this.takeAfter(earlier);
   }
 
   /** Returns nothing if the chat has the answer to its previous message, or if the task of that message is not known. */

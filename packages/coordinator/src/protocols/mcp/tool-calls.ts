@@ -7,7 +7,6 @@ import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { endingOf } from "../../api/views/task-summary.ts";
-import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
@@ -59,7 +58,7 @@ const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: 
     const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}), ...(user ? { user } : {}) };
     const byKey = session.digest("mcp", order, key);
     // A call in a conversation may be repeated with another key.
-    const isShared = Boolean(conversation) && !findsChatsByKey(session.ports.level()) && session.ports.state.request(byKey) === undefined;
+    const isShared = Boolean(conversation) && session.ports.state.request(byKey) === undefined;
     const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
     // Many clients cancel a call after a time-out, and their model then calls again.
     const chat = session.digest("mcp order", order);

@@ -3,7 +3,6 @@
  * `previous_response_id` has no history. So the log keeps the text of each response that ends with a question, as long as it keeps the task.
  */
 import { encodeCanonical, limits } from "@triad/protocol";
-import { findsChatsByKey } from "../../rules/released/older-levels.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { answersTo } from "../parts/questions.ts";
@@ -14,7 +13,7 @@ const digestOf = ({ sha256 }: AdapterPorts, task: string, answers: number): stri
 /** Call this before the client learns that the response is complete. @param texts its messages before the question */
 export async function keepResponse(ports: AdapterPorts, task: string, answers: number, texts: readonly string[]): Promise<void> {
   const shown = texts.join("\n\n").slice(0, limits.SHOWN_LENGTH_MAX).toWellFormed();
-  if (shown === "" || findsChatsByKey(ports.level())) return;
+  if (shown === "") return;
   await ports.commands.write({ type: "NoteRequest", digest: digestOf(ports, task, answers), task, isLeft: false, shown });
 }
 
