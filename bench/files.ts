@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
 import { describeMachine } from "./shared/machine.ts";
-import { cpuUs, rssMib } from "./shared/processes.ts";
+import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 import { median } from "./shared/statistics.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -23,13 +23,16 @@ const RANGES = [20, 100, 500];
 const RANGE = 20;
 const UPLOADS = 3;
 
-async function upload(client: TriadClient, pid: number): Promise<number> {
+/** Returns by how much the memory rose, in words. */
+async function upload(client: TriadClient, pid: number): Promise<string> {
   const content = new Blob([randomBytes(100_000_000)]);
-  const before = rssMib(pid);
-  let most = before;
-  const watch = setInterval(() => (most = Math.max(most, rssMib(pid))), 5);
+  const read = (): readonly [number, number] => [rssMib(pid), anonymousMib(pid)];
+  const first = read();
+  const samples = [first];
+  const watch = setInterval(() => samples.push(read()), 5);
   await client.files.upload(content, "large").finally(() => clearInterval(watch));
-  return most - before;
+  const rise = (kind: 0 | 1): string => (Math.max(...samples.map((sample) => sample[kind])) - first[kind]).toFixed(0);
+  return `resident memory by ${rise(0)} MiB, and anonymous memory by ${rise(1)} MiB`;
 }
 
 /** Returns the processor time of each message in milliseconds, with its upload. */
@@ -58,7 +61,7 @@ try {
   const { pid = 0 } = dev;
   console.log(JSON.stringify(describeMachine()));
   await (await client.submit({ input: "Look.", files: [await client.files.upload("warm", "warm")] })).result();
-  for (let i = 0; i < UPLOADS; i++) console.log(`an upload of 100 MB raises the memory by ${(await upload(client, pid)).toFixed(0)} MiB`);
+  for (let i = 0; i < UPLOADS; i++) console.log(`an upload of 100 MB raises ${await upload(client, pid)}`);
   const times = await chat(client, pid, Math.max(...RANGES) + RANGE);
   for (const from of RANGES)
     console.log(`photos ${from + 1} to ${from + RANGE}: ${median(times.slice(from, from + RANGE)).toFixed(0)} ms a message`);

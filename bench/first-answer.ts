@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
-import { rssMib } from "./shared/processes.ts";
+import { anonymousMib, rssMib } from "./shared/processes.ts";
 import { median } from "./shared/statistics.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -17,6 +17,7 @@ const RUNS = 7;
 interface Start {
   readonly answerMs: number;
   readonly rssMib: number;
+  readonly anonymousMib: number;
 }
 
 async function measureStart(): Promise<Start> {
@@ -31,7 +32,7 @@ async function measureStart(): Promise<Start> {
     const client = await TriadClient.connect({ url: await urlOf(child.stdout) });
     child.stdout.resume(); // discard the line that it prints for each task
     await (await client.submit({ input: JSON.stringify({ hops: 1, facts: 1 }) })).ended();
-    return { answerMs: performance.now() - startedMs, rssMib: rssMib(child.pid ?? 0) };
+    return { answerMs: performance.now() - startedMs, rssMib: rssMib(child.pid ?? 0), anonymousMib: anonymousMib(child.pid ?? 0) };
   } finally {
     child.kill("SIGTERM");
     await ended;
@@ -52,3 +53,4 @@ const shown = (pick: (start: Start) => number): string => {
   return `${Math.round(median(values))} (${Math.round(Math.min(...values))} to ${Math.round(Math.max(...values))})`;
 };
 process.stdout.write(`first answer, ms: ${shown(({ answerMs }) => answerMs)}\nmemory, MiB: ${shown((start) => start.rssMib)}\n`);
+process.stdout.write(`anonymous memory, MiB: ${shown((start) => start.anonymousMib)}\n`);

@@ -125,6 +125,7 @@ function pictureOf({ minutes, samples, retentionMs, machine }: Results): Picture
     panels: [
       panel("disk, all coordinators", "MiB", "disk"),
       panel("resident memory", "MiB", "RSS"),
+      panel("anonymous memory", "MiB", "anonymous"),
       panel("open descriptors", "descriptors", "descriptors"),
       panel("ended tasks that are kept", "tasks", "tasks kept"),
     ],

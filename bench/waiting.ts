@@ -16,7 +16,7 @@ import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
 import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
-import { cpuUs, ownRssMib } from "./shared/processes.ts";
+import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const COUNTS: readonly number[] = [0, 100_000, 1_000_000];
@@ -104,7 +104,7 @@ if (!(submitted >= 1) || !counts.every((count, i) => Number.isInteger(count) && 
 const row = (cells: readonly (string | number)[]): unknown => process.stdout.write(`| ${cells.join(" | ")} |\n`);
 const folder = mkdtempSync(join(tmpdir(), "triad bench "));
 let dev = await start(folder);
-const memory = (): string => `${Math.round(ownRssMib(dev.child.pid ?? 0))} MiB`;
+const memory = (): string => `${[anonymousMib, rssMib].map((read) => Math.round(read(dev.child.pid ?? 0))).join(" / ")} MiB`;
 const chat = async (): Promise<unknown> => (await dev.client.submit({ to: "clerk", input: "Hello" })).ended();
 const read = (path: string) => async (): Promise<void> => {
   const response = await fetch(`${dev.url}/v1/${path}`);
@@ -115,7 +115,7 @@ try {
   process.stdout.write(`${JSON.stringify(describeMachine())}\n`);
   row([
     "waiting",
-    "memory after the load",
+    "anonymous memory / RSS after the load",
     "start",
     "its processor time",
     "memory then",

@@ -56,6 +56,7 @@ export async function measureChat({ system, model, size, say }: Stage): Promise<
     "KB of a prompt": promptBytes / calls / 1024,
     "% of answers streamed whole": 100 * streamedShare,
     "peak MiB": system.usage().peakMib,
+    "anonymous MiB at the end": system.usage().anonymousMib,
   };
 }
 
@@ -77,5 +78,6 @@ export async function measureTask({ system, model, size, say }: Stage, to: strin
     "KB of prompts a round": task.promptBytes / size / 1024,
     summaries: task.summaries,
     "peak MiB": system.usage().peakMib,
+    "anonymous MiB at the end": system.usage().anonymousMib,
   };
 }

@@ -27,5 +27,5 @@ export async function measureIdle({ system, size, say }: Stage<TriadSystem>): Pr
     "the workers": share(workers),
     "nats-server and the supervisor": all - share([...coordinators, ...workers]),
   };
-  return { "% of a core": all, ...ofRoles, MiB: system.usage().rssMib };
+  return { "% of a core": all, ...ofRoles, MiB: system.usage().rssMib, "anonymous MiB": system.usage().anonymousMib };
 }

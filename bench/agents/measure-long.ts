@@ -2,7 +2,6 @@
 import { randomUUID } from "node:crypto";
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { anonymousMib } from "../shared/processes.ts";
 import { median } from "../shared/statistics.ts";
 import { askJson, askText } from "./http.ts";
 import { FINAL_ANSWER, LongTask } from "./scripts.ts";
@@ -91,19 +90,19 @@ interface Worked {
   readonly url: string;
   /** For each hundred: the processor time of a round, and the memory without the pages of files at its end. */
   readonly roundMs: readonly number[];
-  readonly ownMib: readonly number[];
+  readonly anonymousMib: readonly number[];
 }
 
 async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<Worked> {
   const { system, limitSeconds, say } = stage;
   const roundMs: number[] = [];
-  const ownMib: number[] = [];
+  const anonymousMib: number[] = [];
   let before = system.usage();
   const held = workUntilHeld(stage, task, () => {
     if (task.done < (roundMs.length + 1) * HUNDRED) return;
     const now = system.usage();
     roundMs.push((now.cpuMs - before.cpuMs) / HUNDRED);
-    ownMib.push(system.pids().reduce((sum, pid) => sum + anonymousMib(pid), 0));
+    anonymousMib.push(now.anonymousMib);
     before = now;
     say(`round ${task.done}: ${roundMs.at(-1)?.toFixed(1)} ms a round, ${now.rssMib.toFixed(0)} MiB`);
     if (process.uptime() > limitSeconds * ROUNDS_SHARE) task.rounds = Math.min(task.rounds, task.done + HUNDRED);
@@ -111,7 +110,7 @@ async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<Worked> 
   const url = await system.submit(message());
   const ended = system.follow(url).then(() => Promise.reject(new Error(`the task ended after ${task.done} rounds`)));
   await Promise.race([held, ended]);
-  return { url, roundMs, ownMib };
+  return { url, roundMs, anonymousMib };
 }
 
 export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
@@ -119,7 +118,7 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
   await system.start();
   say(`${size} rounds`);
   const task = new LongTask(size);
-  const { url, roundMs, ownMib } = await work(stage, task);
+  const { url, roundMs, anonymousMib } = await work(stage, task);
   const [second = Number.NaN, last = Number.NaN] = [roundMs[1], roundMs.at(-1)];
   const ofRounds = {
     rounds: task.done === size ? size : `only ${task.done} within the time limit`,
@@ -129,7 +128,7 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
     "processor ms a round, median hundred": median(roundMs),
     "uncached KB a round": task.uncachedBytes / task.done / 1024,
     "peak MiB": system.usage().peakMib,
-    "most MiB without the pages of mapped files": Math.max(...ownMib),
+    "most anonymous MiB": Math.max(...anonymousMib),
     ...(await readFigures("the running task's view", url)),
     ...(await timelineFigures(url)),
   };

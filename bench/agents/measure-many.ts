@@ -66,6 +66,7 @@ export async function measureMany({ system, model, size, limitSeconds, say }: St
   return {
     "open at the model at once": open,
     "KB of memory for each of these": (1024 * (held.rssMib - before.rssMib)) / open,
+    "KB of anonymous memory for each": (1024 * (held.anonymousMib - before.anonymousMib)) / open,
     completed,
     refused: listed(outcomes, "refused"),
     "connections reset": listed(outcomes, "reset"),
@@ -73,5 +74,6 @@ export async function measureMany({ system, model, size, limitSeconds, say }: St
     "unfinished at the time limit": size - outcomes.length,
     "processor ms for each completed one": (after.cpuMs - before.cpuMs) / completed,
     "peak MiB": after.peakMib,
+    "anonymous MiB at the end": after.anonymousMib,
   };
 }

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { eventually, Hopeless, marked, strike } from "@triad/testkit";
-import { cpuUs, peakRssMib, rssMib } from "../shared/processes.ts";
+import { anonymousMib, cpuUs, peakRssMib, rssMib } from "../shared/processes.ts";
 
 export interface Place {
   /** An empty folder for the system's data. */
@@ -66,11 +66,11 @@ export abstract class System {
   }
 
   /** The sums over all processes. Processor time counts from their start. */
-  usage(): { readonly cpuMs: number; readonly rssMib: number; readonly peakMib: number } {
+  usage(): { readonly cpuMs: number; readonly rssMib: number; readonly peakMib: number; readonly anonymousMib: number } {
     this.#requireRunning();
     const pids = this.pids();
     const sum = (read: (pid: number) => number): number => pids.reduce((total, pid) => total + read(pid), 0);
-    return { cpuMs: sum(cpuUs) / 1_000, rssMib: sum(rssMib), peakMib: sum(peakRssMib) };
+    return { cpuMs: sum(cpuUs) / 1_000, rssMib: sum(rssMib), peakMib: sum(peakRssMib), anonymousMib: sum(anonymousMib) };
   }
 
   async kill(): Promise<void> {

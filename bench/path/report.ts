@@ -18,7 +18,7 @@ export function renderReport(results: PathResults): string {
     `Node ${machine.node}, nats-server ${machine.natsServer}; 3 coordinators with fsync, 2 workers, all on this machine`,
     `$ ${command}`,
   ];
-  const parts = [mainTable(results), cpuTable(results), rssTable(results), peerTable(results)];
+  const parts = [mainTable(results), cpuTable(results), memoryTable(results), peerTable(results)];
   return `${[head.join("\n"), ...parts].join("\n\n")}\n`;
 }
 
@@ -74,17 +74,17 @@ function cpuTable({ throughput, watched }: PathResults): string {
   return table(["CPU µs per step, by conversations", ...names, "all"], rows);
 }
 
-function rssTable({ rssIdleMib, throughput }: PathResults): string {
+function memoryTable({ rssIdleMib, anonymousIdleMib, throughput }: PathResults): string {
   const names = Object.keys(rssIdleMib);
-  const row = (label: string, mib: Readonly<Record<string, number>>): string[] => [
+  const row = (label: string, ...kinds: readonly Readonly<Record<string, number>>[]): string[] => [
     label,
-    ...names.map((name) => whole(mib[name] ?? Number.NaN)),
+    ...names.map((name) => kinds.map((mib) => whole(mib[name] ?? Number.NaN)).join(" / ")),
   ];
   const rows = [
-    row("idle", rssIdleMib),
-    ...throughput.map(({ conversations, rssMib }) => row(`after ${conversations} conversations`, rssMib)),
+    row("idle", rssIdleMib, anonymousIdleMib),
+    ...throughput.map(({ conversations, rssMib, anonymousMib }) => row(`after ${conversations} conversations`, rssMib, anonymousMib)),
   ];
-  return table(["RSS MiB", ...names], rows);
+  return table(["RSS / anonymous MiB", ...names], rows);
 }
 
 function peerTable({ peers, throughput, handOff }: PathResults): string {

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type ClusterView, TestCluster } from "@triad/testkit";
 import { Load } from "../shared/load.ts";
 import { describeMachine, type Machine } from "../shared/machine.ts";
-import { byName, type NamedProcess, rssMib } from "../shared/processes.ts";
+import { anonymousMib, byName, type NamedProcess, rssMib } from "../shared/processes.ts";
 import { type Commit, measureCommit } from "./commit.ts";
 import { type Failover, measureFailover } from "./failover.ts";
 import { type Floor, flushFloor, natsFloor } from "./floors.ts";
@@ -19,6 +19,7 @@ export interface PathResults {
   readonly machine: Machine;
   readonly floors: { readonly nats: Floor; readonly flush: Floor };
   readonly rssIdleMib: Readonly<Record<string, number>>;
+  readonly anonymousIdleMib: Readonly<Record<string, number>>;
   readonly commit: Commit;
   readonly handOff: HandOff;
   readonly throughput: readonly Throughput[];
@@ -48,7 +49,7 @@ export async function runPath(options: PathOptions, command: string, say: (text:
   return { command, machine, floors: { nats, flush }, ...cluster, peers, wallSeconds };
 }
 
-type ClusterResults = Pick<PathResults, "rssIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover">;
+type ClusterResults = Pick<PathResults, "rssIdleMib" | "anonymousIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover">;
 
 async function measureCluster({ amounts, failover }: PathOptions, say: (text: string) => void): Promise<ClusterResults> {
   say("starting the cluster");
@@ -58,6 +59,7 @@ async function measureCluster({ amounts, failover }: PathOptions, say: (text: st
   await pause(amounts.settleMs);
   const processes = processesOf(cluster, view);
   const rssIdleMib = byName(processes, rssMib);
+  const anonymousIdleMib = byName(processes, anonymousMib);
   const leader = view.coordinators.find(({ id }) => id === view.leader)?.http ?? "";
   say("commits with one in flight");
   const commit = await measureCommit(load, leader, amounts.submits);
@@ -76,7 +78,7 @@ async function measureCluster({ amounts, failover }: PathOptions, say: (text: st
       : null;
   const failovers = { failover: await kill(amounts.kills, 0), busyFailover: await kill(amounts.kills / 2, WIDEST) };
   say("stopping the cluster");
-  return { rssIdleMib, commit, handOff, throughput, watched, ...failovers };
+  return { rssIdleMib, anonymousIdleMib, commit, handOff, throughput, watched, ...failovers };
 }
 
 /** Names the processes by their current roles. The roles stay the same until the first kill. */

@@ -4,7 +4,7 @@
  */
 import { type Metrics, parseMetrics, total } from "@triad/client/metrics";
 import { CHAIN_HOPS, type Load } from "../shared/load.ts";
-import { byName, cpuUs, type NamedProcess, rssMib } from "../shared/processes.ts";
+import { anonymousMib, byName, cpuUs, type NamedProcess, rssMib } from "../shared/processes.ts";
 import { median, quantile } from "../shared/statistics.ts";
 import { histogramGain } from "./metrics.ts";
 import type { Amounts } from "./options.ts";
@@ -24,6 +24,7 @@ export interface Throughput {
   readonly commitP50Ms: number;
   readonly cpuUsPerStep: Readonly<Record<string, number>>;
   readonly rssMib: Readonly<Record<string, number>>;
+  readonly anonymousMib: Readonly<Record<string, number>>;
 }
 
 /** Concurrent conversations. More than these would only share the same processors. */
@@ -59,7 +60,7 @@ export async function measureThroughput(
     windows.push(((stepsOf(next) - stepsOf(last)) / (next.atMs - last.atMs)) * 1000);
     last = next;
   }
-  const memory = byName(processes, rssMib);
+  const memory = { rssMib: byName(processes, rssMib), anonymousMib: byName(processes, anonymousMib) };
   const hops = await busy.stop();
   const steps = stepsOf(last) - stepsOf(first);
   const commit = histogramGain(first.scrape, last.scrape, "triad_commit_seconds");
@@ -73,7 +74,7 @@ export async function measureThroughput(
     commandsPerEntry: steps / commit.count,
     commitP50Ms: commit.p50Ms,
     cpuUsPerStep: Object.fromEntries(Object.entries(last.cpu).map(([name, us]) => [name, (us - (first.cpu[name] ?? 0)) / steps])),
-    rssMib: memory,
+    ...memory,
   };
 }
 

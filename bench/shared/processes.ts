@@ -32,7 +32,7 @@ export function peakRssMib(pid: number): number {
 }
 
 /** The resident memory in MiB without the pages of files, which the kernel can reclaim. */
-export function ownRssMib(pid: number): number {
+export function anonymousMib(pid: number): number {
   return statusMib(pid, "RssAnon");
 }
 
@@ -51,9 +51,4 @@ function readProc(pid: number, file: string): string {
   } catch {
     return "";
   }
-}
-
-/** The part of the resident memory that the kernel can't take back: all but the pages of mapped files. */
-export function anonymousMib(pid: number): number {
-  return statusMib(pid, "RssAnon");
 }

@@ -2,7 +2,7 @@
 import { type Dirent, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterInfo, ClusterView } from "@triad/testkit";
-import { type NamedProcess, rssMib } from "../shared/processes.ts";
+import { anonymousMib, type NamedProcess, rssMib } from "../shared/processes.ts";
 
 /** Values by the name of their curve. */
 export type Sample = { readonly seconds: number } & Readonly<Record<string, number>>;
@@ -53,6 +53,7 @@ export function processesOf(info: ClusterInfo, view: ClusterView): readonly Name
 /** Memory and open file descriptors of each process. */
 export function processCurves(processes: readonly NamedProcess[]): Readonly<Record<string, number>> {
   const rss = processes.map(({ name, pid }) => [`RSS ${name}, MiB`, rssMib(pid)] as const);
+  const anonymous = processes.map(({ name, pid }) => [`anonymous ${name}, MiB`, anonymousMib(pid)] as const);
   const open = processes.map(({ name, pid }) => [`descriptors ${name}`, entriesOf(`/proc/${pid}/fd`).length] as const);
-  return Object.fromEntries([...rss, ...open]);
+  return Object.fromEntries([...rss, ...anonymous, ...open]);
 }

@@ -29,6 +29,8 @@ const FLOORS: readonly (readonly [prefix: string, floor: number])[] = [
   ["disk", 2],
   ["RSS nats", 8],
   ["RSS", 48],
+  ["anonymous nats", 8],
+  ["anonymous", 48],
   ["descriptors", 4],
   ["tasks", 16],
 ];

@@ -4,7 +4,6 @@ import { Argument, Command, CommanderError, Option, type OutputConfiguration } f
 import { addAccessCommands } from "./access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
 import { EXIT, errorLine, exitCodeOf } from "./exit-code.ts";
-import { holdYoungGeneration } from "./heap-growth.ts";
 import { addExamples } from "./help-examples.ts";
 import { nameClusterInHints } from "./hints.ts";
 import { note } from "./output.ts";
@@ -106,7 +105,6 @@ function addDevCommand(program: Command, done: Done): void {
     .option("--retention <time>", "how long a task is kept after its end, such as 10m (default: 7d)")
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
     .action(async (team: string | undefined, options) => {
-      holdYoungGeneration();
       done(await (await import("./commands/dev.ts")).runDev(team, options));
     });
 }

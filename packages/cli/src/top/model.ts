@@ -15,6 +15,7 @@ export interface CoordinatorRow {
   readonly fsyncP99Ms: number | undefined;
   readonly cpuShare: number | undefined;
   readonly memoryBytes: number | undefined;
+  readonly anonymousBytes: number | undefined;
 }
 
 export interface WorkerRow {
@@ -150,10 +151,11 @@ function processFigures(
   then: Metrics | undefined,
   metrics: Metrics | undefined,
   seconds: number,
-): Pick<CoordinatorRow, "cpuShare" | "memoryBytes"> {
+): Pick<CoordinatorRow, "cpuShare" | "memoryBytes" | "anonymousBytes"> {
   return {
     cpuShare: metrics && rateOf(then, metrics, "process_cpu_seconds_total", {}, seconds),
     memoryBytes: metrics && total(metrics, "process_resident_memory_bytes"),
+    anonymousBytes: metrics && total(metrics, "triad_anonymous_memory_bytes"),
   };
 }
 

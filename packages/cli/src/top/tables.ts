@@ -55,6 +55,7 @@ function coordinatorTable(model: TopModel): TopTable {
       right("FSYNC P99"),
       right("CPU"),
       right("MEMORY"),
+      right("ANON"),
     ],
     rows: model.coordinators.map((c) => [
       word(c.id),
@@ -67,6 +68,7 @@ function coordinatorTable(model: TopModel): TopTable {
       millis(c.fsyncP99Ms),
       share(c.cpuShare),
       bytes(c.memoryBytes),
+      bytes(c.anonymousBytes),
     ]),
   };
 }

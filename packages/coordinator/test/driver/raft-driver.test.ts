@@ -226,44 +226,26 @@ describe("the Raft driver", () => {
     expect(target.leader().driver.status().term).toBe(term);
   });
 
-  it("halves its heartbeats after five calm seconds, still confirms reads, and sends all again after a commit or a stall", async () => {
+  it("sends a heartbeat with each tick, also after a long time without work", () => {
     const target = cluster();
-    const framesInASecond = (): number => {
-      const before = target.network.sent;
-      target.run(1000);
-      return target.network.sent - before;
-    };
+    target.run(8000);
+    const before = target.network.sent;
     target.run(1000);
-    const leader = target.leader();
-    const { term, commitIndex } = leader.driver.status();
-    const disturbances = [() => leader.driver.propose(bytes("a")), () => leader.process.pauseUntil(target.queue.nowMs + 130)];
-    for (const [n, disturb] of disturbances.entries()) {
-      target.run(6000);
-      expect(framesInASecond()).toBe(40);
-      for (let tick = 0; tick < 2; tick++) {
-        const read = leader.driver.readIndex();
-        target.run(10);
-        expect(await Promise.race([read, "late"])).toBe(commitIndex + n);
-        target.run(40);
-      }
-      disturb();
-      target.run(500);
-      expect(framesInASecond()).toBe(80);
-    }
-    expect(leader.driver.status()).toMatchObject({ term, role: "StateLeader" });
+    // 20 heartbeats to each of two followers, and their replies.
+    expect(target.network.sent - before).toBe(80);
   });
 
-  it.each([0, 20, 40, 60, 80])("begins an election after a calm time as soon as otherwise: %d ms after a beat", (offsetMs) => {
+  it.each([0, 20, 40])("begins an election after the timeout if an idle leader stops %d ms after a beat", (offsetMs) => {
     const target = cluster();
     target.run(8000 + offsetMs);
     const followers = followersOf(target);
     const { term } = target.leader().driver.status();
     const roles = (): readonly string[] => followers.map(({ driver }) => driver.status().role);
     target.leader().process.pauseUntil(Number.MAX_SAFE_INTEGER);
-    // The last heartbeat is up to 100 ms old, and the timeout is 6 to 11 ticks.
-    target.run(150);
+    // The last heartbeat is up to 50 ms old, and the timeout is 6 to 11 ticks.
+    target.run(200);
     expect(roles()).toEqual(["StateFollower", "StateFollower"]);
-    target.run(420);
+    target.run(370);
     expect(Math.max(...followers.map(({ driver }) => driver.status().term))).toBe(term + 1);
   });
 

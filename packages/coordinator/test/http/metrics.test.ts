@@ -50,6 +50,13 @@ test("every metric has a TYPE line before its first value", async () => {
   }
 });
 
+test("anonymous memory is a part of the resident memory, and has a value only on Linux", async () => {
+  const text = await scrape();
+  const read = (name: string): number => Number(new RegExp(`^${name} (\\S+)$`, "m").exec(text)?.[1]);
+  const share = read("triad_anonymous_memory_bytes") / read("process_resident_memory_bytes");
+  expect(share > 0.1 && share < 1).toBe(process.platform === "linux");
+});
+
 test("in a large team, the agents above the label limit share one series", async () => {
   const services = serviceMetrics(metrics);
   const names = Array.from({ length: 5_000 }, (_, n) => `a${n}`);

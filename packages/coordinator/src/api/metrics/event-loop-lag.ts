@@ -6,6 +6,7 @@ import { createHistogram, type Histogram, performance } from "node:perf_hooks";
 import { LoopLag } from "@triad/protocol";
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
+import { measureAnonymousMemory } from "./anonymous-memory.ts";
 
 const BUSY_PERIOD_MS = 10;
 /** prom-client's own timer can't be turned off. */
@@ -46,6 +47,7 @@ export function measureProcess(registry: Registry, clock: Clock | undefined): ()
     },
   });
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: NEVER_MS });
+  measureAnonymousMemory(registry);
   replaceDelays(registry, delaysNs);
   return () => lag.stop();
 }
