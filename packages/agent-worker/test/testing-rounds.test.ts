@@ -141,3 +141,35 @@ describe("runStep", () => {
     expect(await runStep(team, "seats", { input: "A poem." })).toMatchObject({ outcome: "finished", refusal: "input" });
   });
 });
+
+describe.each([{ amount: 650 }, { amount: "many" }, {}])("a call with %j, which the tool's schema forbids,", (input) => {
+  const refund = defineTool({
+    description: "Pays back.",
+    inputSchema: z.object({ amount: z.number().max(100) }),
+    needsApproval: ({ amount }) => amount > 100,
+    execute: ({ amount }) => world.push(`refund ${amount}`),
+  });
+  const shop = defineTeam({
+    name: "shop",
+    entry: "cashier",
+    model: "openai:any",
+    agents: [
+      { name: "cashier", instructions: "Pay back.", tools: { refund } },
+      { name: "clerk", prompt: { template: "Pay back." }, tools: { refund }, step: async (turn) => turn.finish({ output: (await turn.generate()).text }) },
+    ],
+  });
+  const model = [calling("refund", input), calling("refund", { amount: 65 }), "Paid."];
+  const complaint = /Invalid input for tool refund: amount/;
+
+  test("is refused in a conversation, and the model can correct it", async () => {
+    const chat = testConversation(shop, { model });
+    expect([(await chat.say("A refund.")).output, world]).toEqual(["Paid.", ["refund 65"]]);
+    expect(JSON.stringify(chat.modelRequests[1])).toMatch(complaint);
+  });
+
+  test.each(["cashier", "clerk"])("is refused in a step of %s", async (agent) => {
+    const run = await runStep(shop, agent, { input: "A refund.", model });
+    expect([run.output, world]).toEqual(["Paid.", ["refund 65"]]);
+    expect(JSON.stringify(run.modelRequests[1])).toMatch(complaint);
+  });
+});

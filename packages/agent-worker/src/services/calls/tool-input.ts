@@ -12,8 +12,8 @@ import { asJson } from "./tool-call.ts";
 export async function recordedCall(call: ToolCall, tool: Tool | undefined): Promise<ToolCall> {
   if (tool === undefined || call.problem !== undefined) return call;
   const read = await readBy(tool.inputSchema, call.input);
-  // Models with schemas have told their endpoint before that an input does not fit.
-  if ("problem" in read) return call;
+  // Not every model checks its calls: a test's script and recorded answers don't.
+  if ("problem" in read) return { ...call, problem: `Invalid input for tool ${call.name}: ${read.problem}` };
   const input = asJson(read.value);
   return isDeepStrictEqual(input, read.value) ? { ...call, input } : { ...call, input, sent: call.input };
 }
