@@ -49,7 +49,10 @@ export async function runPath(options: PathOptions, command: string, say: (text:
   return { command, machine, floors: { nats, flush }, ...cluster, peers, wallSeconds };
 }
 
-type ClusterResults = Pick<PathResults, "rssIdleMib" | "anonymousIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover">;
+type ClusterResults = Pick<
+  PathResults,
+  "rssIdleMib" | "anonymousIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover"
+>;
 
 async function measureCluster({ amounts, failover }: PathOptions, say: (text: string) => void): Promise<ClusterResults> {
   say("starting the cluster");

@@ -155,7 +155,12 @@ describe.each([{ amount: 650 }, { amount: "many" }, {}])("a call with %j, which 
     model: "openai:any",
     agents: [
       { name: "cashier", instructions: "Pay back.", tools: { refund } },
-      { name: "clerk", prompt: { template: "Pay back." }, tools: { refund }, step: async (turn) => turn.finish({ output: (await turn.generate()).text }) },
+      {
+        name: "clerk",
+        prompt: { template: "Pay back." },
+        tools: { refund },
+        step: async (turn) => turn.finish({ output: (await turn.generate()).text }),
+      },
     ],
   });
   const model = [calling("refund", input), calling("refund", { amount: 65 }), "Paid."];
