@@ -13,21 +13,35 @@ export interface ToolContext extends ToolCallOptions {
   readonly turn: Turn;
 }
 
-export interface ToolConfig<T, R = unknown>
-  extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"> {
+interface ToolFields<T, R> extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"> {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: FlexibleSchema<T>;
-  readonly needsApproval?: boolean | ((input: T, call: Situation) => boolean | Promise<boolean>);
+  /** Triad always passes the situation. Your own code may leave it out. */
+  readonly needsApproval?: boolean | ((input: T, ...call: Situation[]) => boolean | Promise<boolean>);
   readonly id?: string | ((input: T) => string);
   readonly limits?: CallLimits<string | ((input: T, call: Situation) => string)>;
-  /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
-  execute(input: T, call: ToolContext): R;
   /** See {@link Tool.undo}. */
   readonly undo?: (result: Awaited<R>, key: string) => unknown;
 }
 
+interface WrittenTool<T, R> extends ToolFields<T, R> {
+  /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
+  execute(input: T, call: ToolContext): R;
+}
+
+export interface ToolConfig<T, R = unknown> extends ToolFields<T, R> {
+  /**
+   * Triad passes a {@link ToolContext}. A wrapper or a test that calls this itself may pass only the {@link ToolCallOptions}. The type parameter allows both:
+   * the function's own code sees its constraint, and a caller its default.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: only `any` fits the constraint and takes both branches
+  execute<Inside extends true = any>(input: T, call: Inside extends true ? ToolContext : ToolCallOptions): R;
+}
+
 /** Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call, `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`. */
-export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool {
+export function defineTool<T, R = unknown>(config: WrittenTool<T, R>): AnyTool;
+export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool;
+export function defineTool<T, R>(config: ToolFields<T, R>): AnyTool {
   return config as unknown as AnyTool;
 }

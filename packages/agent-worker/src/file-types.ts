@@ -25,13 +25,17 @@ export interface Recalled {
   readonly conversation?: string;
 }
 
+/** With overloads in place of this type, `list.map(turn.read)` would compile for only one kind of list. `any` counts as an event. */
+type ContentOf<Source> = 0 extends 1 & Source ? string : Source extends TranscriptEvent ? string : ReadableStream<Uint8Array>;
+
 export interface TurnFiles {
   /** The files that came with the input. */
   readonly files: readonly FileView[];
-  /** The full text of an event. The transcript holds only the beginning of a large output. */
-  read(event: TranscriptEvent): Promise<string>;
-  /** The bytes of a file of this conversation, by its reference or its id. */
-  read(file: FileView | string): Promise<ReadableStream<Uint8Array>>;
+  /**
+   * The full text of an event, because the transcript holds only the beginning of a large output. Or the bytes of a file of this conversation, by its
+   * reference or its id.
+   */
+  read<Source extends TranscriptEvent | FileView | string = TranscriptEvent>(source: Source): Promise<ContentOf<Source>>;
   /** Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees the file. */
   file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;
 }

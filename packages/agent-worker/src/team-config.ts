@@ -107,3 +107,12 @@ export interface TeamConfig {
 export interface AnyTeamConfig extends Omit<TeamConfig, "agents"> {
   readonly agents: readonly (AgentConfig<Models> | InstructedAgentConfig)[];
 }
+
+/**
+ * What `Parameters<typeof defineTeam>[0]` gives. A wrapper of teams with that type may read the `step` and the `prompt` of each agent, and may also get agents
+ * with instructions, which lack both.
+ */
+export interface WrappedTeamConfig extends Omit<TeamConfig, "agents"> {
+  // biome-ignore lint/suspicious/noExplicitAny: only such a signature makes a field readable that a value may lack
+  readonly agents: readonly (AgentConfig<Models> | (Omit<InstructedAgentConfig, "step"> & { readonly [field: string]: any }))[];
+}

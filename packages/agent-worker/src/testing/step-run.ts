@@ -26,7 +26,7 @@ export type ScriptedModel =
 /** The model's answers: a list in the order of the calls, or a function of the request. */
 export type ModelScript =
   | readonly ScriptedAnswer[]
-  | ((request: ModelRequest, asker: { readonly agent: string }) => ScriptedAnswer | Promise<ScriptedAnswer>);
+  | ((request: ModelRequest, ...asker: { readonly agent: string }[]) => ScriptedAnswer | Promise<ScriptedAnswer>);
 
 /** Runs instead of the function of a call. @param tool for a tool: what its `execute` would get besides the input */
 export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) => unknown;

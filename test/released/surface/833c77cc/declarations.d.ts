@@ -9213,12 +9213,11 @@ export interface Turn {
     recall: (query: string, k?: number) => Promise<readonly Recalled[]>;
     answers: () => Promise<readonly Answer[]>;
     read: (event: TranscriptEvent) => Promise<string>;
-    generate: <T>(options: GenerateOptions & {
+    generate: (<T>(options: GenerateOptions & {
         readonly schema: AnswerSchema<T>;
     }) => Promise<Generated & {
         readonly output: T;
-    }>;
-    generate: (options?: GenerateOptions) => Promise<Generated>;
+    }>) & ((options?: GenerateOptions) => Promise<Generated>);
     embed: (text: string) => Promise<Float32Array>;
     model: (model?: AnyModel) => LanguageModelV4;
     tools: <T extends ToolGroup>(tools: T) => T;
@@ -9227,23 +9226,19 @@ export interface Turn {
     handoff: (options: HandoffOptions) => HandoffResult;
     finish: (options?: ResultOptions) => FinishResult;
     call: <T = string>(callee: Callee, options: CallOptions & Typed<T>) => Promise<Called<NoInfer<T>>>;
-    fanOut: <T = string>(calls: readonly FanOutCall[], options: FanOutOptions & Typed<T> & {
+    fanOut: (<T = string>(calls: readonly FanOutCall[], options: FanOutOptions & Typed<T> & {
         readonly onError: "keep";
-    }) => Promise<FanOutResult<NoInfer<T>>[]>;
-    fanOut: <T = string>(calls: readonly FanOutCall[], options?: FanOutOptions & Typed<T>) => Promise<Called<NoInfer<T>>[]>;
+    }) => Promise<FanOutResult<NoInfer<T>>[]>) & (<T = string>(calls: readonly FanOutCall[], options?: FanOutOptions & Typed<T>) => Promise<Called<NoInfer<T>>[]>);
     sleep: (time: number | string | Date) => Promise<void>;
-    ask: (question: string) => Promise<Json>;
-    ask: <T, const O = never>(question: string, options: AskOptions & {
+    ask: ((question: string) => Promise<Json>) & (<T, const O = never>(question: string, options: AskOptions & {
         readonly schema: AnswerSchema<T>;
         readonly otherwise?: O;
-    }) => Promise<T | O>;
-    ask: <const C extends string, const O = never>(question: string, options: AskOptions & {
+    }) => Promise<T | O>) & (<const C extends string, const O = never>(question: string, options: AskOptions & {
         readonly choices: readonly C[];
         readonly otherwise?: O;
-    }) => Promise<C | O>;
-    ask: <const O = never>(question: string, options: AskOptions & {
+    }) => Promise<C | O>) & (<const O = never>(question: string, options: AskOptions & {
         readonly otherwise?: O;
-    }) => Promise<Json | O>;
+    }) => Promise<Json | O>);
     effect: <T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options?: EffectOptions) => Promise<T>;
     now: () => number;
     random: () => number;

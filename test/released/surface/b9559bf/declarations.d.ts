@@ -3123,12 +3123,11 @@ export interface Turn {
     recall: (query: string, k?: number) => Promise<readonly Recalled[]>;
     answers: () => Promise<readonly Answer[]>;
     read: (event: TranscriptEvent) => Promise<string>;
-    generate: <T>(options: GenerateOptions & {
+    generate: (<T>(options: GenerateOptions & {
         readonly schema: AnswerSchema<T>;
     }) => Promise<Generated & {
         readonly output: T;
-    }>;
-    generate: (options?: GenerateOptions) => Promise<Generated>;
+    }>) & ((options?: GenerateOptions) => Promise<Generated>);
     model: (model?: AnyModel) => LanguageModelV4;
     tools: <T extends Readonly<Record<string, unknown>>>(tools: T) => T;
     mcp: (server: McpServer) => Promise<ServerTools>;
@@ -3136,23 +3135,19 @@ export interface Turn {
     handoff: (options: HandoffOptions) => HandoffResult;
     finish: (options?: ResultOptions) => FinishResult;
     call: (callee: Callee, options: CallOptions) => Promise<Called>;
-    fanOut: (calls: readonly FanOutCall[], options: FanOutOptions & {
+    fanOut: ((calls: readonly FanOutCall[], options: FanOutOptions & {
         readonly onError: "keep";
-    }) => Promise<FanOutResult[]>;
-    fanOut: (calls: readonly FanOutCall[], options?: FanOutOptions) => Promise<Called[]>;
+    }) => Promise<FanOutResult[]>) & ((calls: readonly FanOutCall[], options?: FanOutOptions) => Promise<Called[]>);
     sleep: (time: number | string | Date) => Promise<void>;
-    ask: (question: string) => Promise<Json>;
-    ask: <T, const O = never>(question: string, options: AskOptions & {
+    ask: ((question: string) => Promise<Json>) & (<T, const O = never>(question: string, options: AskOptions & {
         readonly schema: AnswerSchema<T>;
         readonly otherwise?: O;
-    }) => Promise<T | O>;
-    ask: <const C extends string, const O = never>(question: string, options: AskOptions & {
+    }) => Promise<T | O>) & (<const C extends string, const O = never>(question: string, options: AskOptions & {
         readonly choices: readonly C[];
         readonly otherwise?: O;
-    }) => Promise<C | O>;
-    ask: <const O = never>(question: string, options: AskOptions & {
+    }) => Promise<C | O>) & (<const O = never>(question: string, options: AskOptions & {
         readonly otherwise?: O;
-    }) => Promise<Json | O>;
+    }) => Promise<Json | O>);
     effect: <T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options?: EffectOptions) => Promise<T>;
     now: () => number;
     random: () => number;

@@ -5,14 +5,19 @@
  * These changes are made:
  * - Private members are removed, because they make two equal classes incompatible.
  * - Methods become properties, because the compiler compares parameters strictly only there.
+ * - The overloads of a method become one property with several signatures.
  * - Types of zod become `any`, because the tests don't have zod.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { openUnions } from "./open-unions.ts";
+import { joinOverloads } from "./overloads.ts";
 
 /** The packages that users import. */
 const PACKAGES = ["agent-worker", "client", "cli", "coordinator", "protocol", "triad"] as const;
+
+/** Entries by which the packages of one version use each other. The manual does not offer them. */
+const INNER = ["@triad/agent-worker/replay", "@triad/coordinator/memory"];
 
 export interface Entry {
   /** The import name: `@triad/client/metrics`. */
@@ -33,7 +38,8 @@ export function entriesOf(checkout: string): readonly Entry[] {
     return Object.entries(publishConfig.exports).flatMap(([path, { types }]) => {
       if (types === undefined) return []; // a data file, which has no types
       const file = join(folder, types.replace("/lib/triad/", "/")); // `lib` exists only in the packed package
-      return [{ name: `${name === "triad" ? "" : "@triad/"}${name}${path.slice(1)}`, file }];
+      const entry = `${name === "triad" ? "" : "@triad/"}${name}${path.slice(1)}`;
+      return INNER.includes(entry) ? [] : [{ name: entry, file }];
     });
   });
 }
@@ -92,7 +98,7 @@ function plain(text: string): string {
     .replaceAll(/^(export const \w+) = [-\d][^;]*;/gm, "$1: number;")
     .replaceAll(/^(\s+readonly meaning:) ".*";/gm, "$1 string;");
   // Removes functions that always throw: they were not implemented yet.
-  return withoutMethods(rest).replaceAll(/^\s+\w+: \([^;]*\) => never;\n/gm, "");
+  return joinOverloads(withoutMethods(rest).replaceAll(/^\s+\w+: \([^;]*\) => never;\n/gm, ""));
 }
 
 /** `close(now?: boolean): void;` becomes `close: (now?: boolean) => void;`. */

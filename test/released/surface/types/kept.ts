@@ -1,4 +1,5 @@
 /** Compares the current types with those of a release. If something is missing, the compiler reports the place. */
+import type { Plain, Unusable } from "./used.ts";
 
 /** For values that users get back: a current value must work wherever the old one did. */
 export type GotBack<Was, Is extends Was> = Is;
@@ -7,11 +8,23 @@ export type PassedIn<Was extends Is, Is> = Was;
 /** Fails to compile if {@link Lacks} finds something. */
 export type Nothing<Found extends never> = Found;
 
+/** What programs can't do any more with a type, although it is still assignable in its direction. */
+export type Lacks<Was, Is> = Exclude<Lost<Was, Is> | Unusable<Was, Is>, Contradicted>;
+
+/** Here two releases contradict each other, so no type can serve the programs of both. docs/upgrading.md says what to do. */
+type Contradicted =
+  | `${string}prompt.version may be missing`
+  | "ask.() has another last overload"
+  | `read.parameters.0.${string} may be missing`
+  | `model.result.calls.item.${string} may be missing`
+  // InboxMessage is an open union, and has a new member without these fields.
+  | `${"leader" | "term"} may be missing`;
+
 /**
  * The names that a type has lost, at any depth: fields, exports, and parameters by their position. Needed because a type stays assignable
  * if an optional field disappears.
  */
-export type Lacks<Was, Is, Place extends string = "", Depth extends readonly 0[] = []> = Depth["length"] extends 5
+type Lost<Was, Is, Place extends string = "", Depth extends readonly 0[] = []> = Depth["length"] extends 5
   ? never
   : IsAny<Was> extends true
     ? never
@@ -24,7 +37,7 @@ type IsAny<T> = 0 extends 1 & T ? true : false;
 type LacksPart<Was, Is, Place extends string, Depth extends readonly 0[]> = Was extends unknown
   ? {
       [Name in keyof Was & string as string extends Name ? never : Name]-?: Name extends NamesOf<Is>
-        ? Lacks<Was[Name], PartOf<Is, Name>, `${Place}${Name}.`, [...Depth, 0]>
+        ? Lost<Was[Name], PartOf<Is, Name>, `${Place}${Name}.`, [...Depth, 0]>
         : `${Place}${Name}`;
     } extends infer Found
     ? Found[keyof Found]
@@ -34,8 +47,6 @@ type LacksPart<Was, Is, Place extends string, Depth extends readonly 0[]> = Was 
 /** The keys of all members of a union. */
 type NamesOf<T> = T extends unknown ? keyof T : never;
 type PartOf<T, Name> = T extends unknown ? (Name extends keyof T ? T[Name] : never) : never;
-
-type Plain = string | number | boolean | bigint | symbol | null | undefined | Uint8Array | AbortSignal | Date | RegExp;
 
 type PartsOf<T> = T extends Plain
   ? never
@@ -61,5 +72,7 @@ type Overload<T> = T extends { (...parameters: infer Parameters): infer Result; 
   : never;
 
 type ItemsOf<T extends readonly unknown[]> = number extends T["length"]
-  ? { item: T[number] }
+  ? T extends readonly [unknown, ...unknown[]]
+    ? { "0": T[0]; "1": T[1]; item: T[number] }
+    : { item: T[number] }
   : { [Place in Exclude<keyof T, keyof unknown[]>]: T[Place] };
