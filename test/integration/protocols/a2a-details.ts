@@ -95,6 +95,13 @@ export function a2aDetailsSuite(house: House): void {
     expect((await send("witness", say("look", { ...first, metadata: { trace: 2 } }))).id).toBe(task.id);
   });
 
+  it("gives each user a task of their own, although they number their messages alike", async () => {
+    const from = async (user: string, text: string): Promise<string> =>
+      (await send("clerk", say(text, { messageId: "1", metadata: { user } }))).id;
+    const tasks = [await from("ada", "Hello"), await from("bob", "Hello"), await from("cy", "Good day")];
+    expect([new Set(tasks).size, await from("bob", "Hello")]).toEqual([3, tasks[1]]);
+  });
+
   it("answers a question in the chat with a message that has metadata", async () => {
     const { id } = await send("clerk", say("Close", { contextId: "closing" }));
     expect(await send("", say("yes", { contextId: "closing", metadata: { trace: 1 } }))).toMatchObject({ id });

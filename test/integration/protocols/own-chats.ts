@@ -88,6 +88,17 @@ function historySuite(house: House): void {
 }
 
 function responsesSuite(house: House): void {
+  it("of Responses is not found by another user", async () => {
+    const respond = (user: string, input: string, previous: string | null): Promise<OpenAI.Responses.Response> =>
+      clientOf(house).responses.create(
+        { model: "triad/clerk", input, previous_response_id: previous },
+        { headers: { "triad-user": user } },
+      );
+    const { id } = await respond("ada", "Close it", null);
+    await expect(respond("bob", "no", id)).rejects.toMatchObject({ code: "TRIAD_TASK_NOT_FOUND" });
+    expect((await respond("ada", "yes", id)).output_text).toBe("Noted: yes");
+  });
+
   it("of Responses answers only the question of the response that it names", async () => {
     const respond = (input: string, previous: string | null): Promise<OpenAI.Responses.Response> =>
       clientOf(house).responses.create({ model: "triad/doubter", input, previous_response_id: previous });

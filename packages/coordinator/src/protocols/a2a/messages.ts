@@ -1,9 +1,12 @@
 /** Takes a message of either version of A2A. It opens a task, or answers the question of the task that it names. Its id makes a repetition harmless. */
+
 import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { idOf } from "../../api/http/access-check.ts";
+import { sharesChatLists } from "../../rules/released/older-levels.ts";
 import type { Said } from "../chats/chat-request.ts";
+import { tasksOf } from "../chats/earlier-task.ts";
 import { observed } from "../chats/history.ts";
 import { answersTo, openQuestions } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
@@ -52,15 +55,20 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
   if (how?.taskPushNotificationConfig || how?.pushNotificationConfig) throw noPush();
   const waits = how?.returnImmediately !== true && how?.blocking !== false;
   const { messageId, taskId, contextId } = message;
-  const key = session.digest("a2a", messageId);
   const given = { ...ofRequest, ...message.metadata };
   const user = inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
-  if (taskId) return { ...(await answer(session, taskId, message, key, user)), waits };
+  if (taskId) return { ...(await answer(session, taskId, message, session.digest("a2a", messageId), user)), waits };
   const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
   const order = { input: textOf(message), ...where };
   // Two clients may both count their messages from 1. So without a context, only the same key can repeat a message. Its metadata may differ then.
-  const digest = contextId ? session.sharedDigest("a2a", messageId, order) : session.digest("a2a", messageId, order);
+  const digestOf = (...person: readonly string[]): string =>
+    contextId ? session.sharedDigest("a2a", messageId, order, ...person) : session.digest("a2a", messageId, order, ...person);
   await session.ports.reads.current();
+  // The users of one key may count alike too. A message that came before feature level 4 is known without its user.
+  const { state, level } = session.ports;
+  const isPlain = user === undefined || sharesChatLists(level()) || tasksOf(state, digestOf()).at(-1)?.user === user;
+  const person = isPlain ? [] : [user];
+  const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
   const facts = Object.keys(given).length === 0 ? {} : { metadata: given };
   const observations = observed(referenced(session, message), utf8Length(order.input) + utf8Length(JSON.stringify(facts)));
   // Only a message without anything else answers a question with `inChat`.

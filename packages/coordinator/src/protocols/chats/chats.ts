@@ -19,6 +19,7 @@ import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
 import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
 import { historyOf, observed, systemMessages, unheardWith, wasTold } from "./history.ts";
+import { isOwnTask, noteOpener } from "./own-task.ts";
 import { regenerated } from "./regenerated.ts";
 import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
 
@@ -136,9 +137,10 @@ class ChatMessage {
   /** The client names the response that it answers, and sends no history. */
   private async follow({ task: id, answers }: NonNullable<ChatRequest["after"]>): Promise<ChatTask> {
     const { state } = this.ports;
-    const { space } = this.request.caller;
+    const { request } = this;
     const task = state.task(id);
-    if (task === undefined || (space !== "" && !id.endsWith(`@${space}`))) throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+    if (task === undefined || !isOwnTask(this.ports, request.caller, namesOf(request).user, task))
+      throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
     const question = questionIn(state, task);
     if (question !== undefined && this.hasAnswered(task)) return this.answer(task, question);
     if (question?.isOpen !== true) return this.open(task, () => historyOf(state, task));
@@ -225,7 +227,9 @@ class ChatMessage {
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
-    return this.session.open(order, { ...this.sender, ...(follows === undefined ? {} : { follows }) });
+    const task = await this.session.open(order, { ...this.sender, ...(follows === undefined ? {} : { follows }) });
+    if (task !== follows) await noteOpener(this.ports, this.request.caller, task);
+    return task;
   }
 }
 
