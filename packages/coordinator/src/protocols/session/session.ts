@@ -20,6 +20,7 @@ import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import { ableAgents } from "../../rules/state/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
+import { versionFor } from "../../rules/state/version-choice.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "../chats/chat-request.ts";
 import { openQuestions, type Question } from "../parts/questions.ts";
@@ -69,10 +70,11 @@ export class Session {
       throw new TriadError("TRIAD_FORBIDDEN", `${what} needs the right "${right}", which ${this.caller.who} lacks.`, { right });
   }
 
-  /** What the current version of the team declares. */
-  team(): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
+  /** What the version of the team declares that runs this task, or else the current one. */
+  team(task?: TaskRecord): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
     const { state } = this.ports;
-    return state.version(state.rollout()?.current ?? "")?.team ?? {};
+    const own = task === undefined ? undefined : state.version(versionFor(state, task) ?? "");
+    return (own ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
   }
 
   /** Callers of a space see only the names and the descriptions. @param only the one agent that is wanted */
@@ -110,7 +112,7 @@ export class Session {
 
   /** Cancels the task of a client that has closed its connection, if the team wants that. A coordinator that stops cancels nothing. */
   async cancelIfLeft({ hasLeft }: Pick<AdapterCall, "hasLeft">, protocol: ClientProtocol, task: string): Promise<void> {
-    if (hasLeft() && this.team().cancelOnDisconnect?.includes(protocol) === true) await this.cancel(task);
+    if (hasLeft() && this.team(this.ports.state.task(task)).cancelOnDisconnect?.includes(protocol) === true) await this.cancel(task);
   }
 
   /** The task that a request names. @throws TriadError TRIAD_TASK_NOT_FOUND */

@@ -54,7 +54,8 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, 
   const unknown = unknownSkills(command.requires, team.skills);
   if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
   if (asker === "user" && isOnlyForInternal(app, command.requires ?? {})) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
-  if (command.user === undefined && userNamesIn(app.tx, command.facts).length > 0) return refused(USER_MISSING.code, USER_MISSING.message);
+  if (command.user === undefined && userNamesIn(app.tx, undefined, command.facts).length > 0)
+    return refused(USER_MISSING.code, USER_MISSING.message);
   const bytes = requestBytes(command);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refused("TRIAD_BODY_TOO_LARGE", `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`);

@@ -65,7 +65,7 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
     if (waitsForMoney(app.tx, current, app.at)) break;
     if (app.tx.agent(pick.agent) === undefined || !holds(app.tx.worker(pick.worker), pick.workerToken)) continue;
     if (current.step.members.some((other) => other.member !== member.member && other.agent === pick.agent)) continue;
-    current = assignOne(app, pinUserFacts(app, current), member, pick);
+    current = assignOne(app, pinUserFacts(app, current, pick.worker), member, pick);
   }
   if (current.step?.members.some((member) => member.state === "waiting")) app.emit({ kind: "waiting", task: current.id });
   return current;

@@ -3,6 +3,7 @@ import { neededSkills } from "./candidates.ts";
 import { keys } from "./keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
+import { manifestIn, settingsOf, versionFor } from "./version-choice.ts";
 
 /** Whether the task asks for no skills and no ensemble. */
 export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
@@ -14,16 +15,17 @@ export interface FixedAgent {
   readonly rule: "keeps" | "entry";
 }
 
-/** The agent for a message that asks for nobody. Undefined: the router chooses. */
-export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined): FixedAgent | undefined {
-  const last = conversation === undefined ? undefined : keeperOf(tx, conversation);
+/** The agent for a message that asks for nobody. Undefined: the router chooses. Without a task, the current version decides. */
+export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined, task?: TaskRecord): FixedAgent | undefined {
+  const version = task === undefined ? undefined : versionFor(tx, task);
+  const last = conversation === undefined ? undefined : keeperOf(tx, conversation, version);
   if (last !== undefined) return { agent: last, rule: "keeps" };
-  const entry = tx.team()?.entry;
+  const { entry } = settingsOf(tx, version);
   return entry === undefined ? undefined : { agent: entry, rule: "entry" };
 }
 
-function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord): string | undefined {
-  const manifest = lastAgent === null ? undefined : tx.agent(lastAgent)?.manifest;
+function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord, version: string | undefined): string | undefined {
+  const manifest = lastAgent === null ? undefined : manifestIn(tx, version, lastAgent);
   if (manifest?.handoffs === undefined) return undefined;
   // A call has a conversation of its own. Nobody has handed a user's conversation to the called agent.
   return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
@@ -36,5 +38,5 @@ function beganWithCall(tx: StateReader, conversation: string): boolean {
 
 /** Null: the router chooses. */
 export function firstAgent(tx: StateReader, task: TaskRecord, conversation: ConversationRecord): string | null {
-  return (isForAnybody(task) ? fixedAgent(tx, conversation)?.agent : undefined) ?? null;
+  return (isForAnybody(task) ? fixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
 }

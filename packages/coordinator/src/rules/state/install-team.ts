@@ -81,18 +81,22 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
     for (const id of listed(app, list)) failIfGone(app, id, gone);
 }
 
-/** Keeps what was learned, by agent and skill. A new skill starts with its declared quality. */
+const FORMER_SKILLS_MAX = 64;
+
+/** Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill starts with its declared quality. */
 function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], before: AgentRecord | undefined): AgentRecord {
   const skills: Record<string, SkillStatistics> = {};
+  const learned = new Map(Object.entries({ ...before?.formerSkills, ...before?.skills }));
   for (const skill of Object.keys(manifest.capabilities).sort()) {
-    // Checks own properties only, because a skill may be named like an inherited one, such as `toString`.
-    const learned = before !== undefined && Object.hasOwn(before.skills, skill) ? before.skills[skill] : undefined;
-    skills[skill] = learned ?? initialStatistics(manifest.capabilities[skill] ?? 0);
+    skills[skill] = learned.get(skill) ?? initialStatistics(manifest.capabilities[skill] ?? 0);
+    learned.delete(skill);
   }
+  const former = [...learned].filter(([, { samples }]) => samples > 0).slice(-FORMER_SKILLS_MAX);
   const sameExamples = before !== undefined && JSON.stringify(before.manifest.examples) === JSON.stringify(manifest.examples);
   return {
     manifest,
     skills,
+    ...(former.length === 0 ? {} : { formerSkills: Object.fromEntries(former) }),
     prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : declared,
     profile: before?.profile ?? new Uint8Array(0),
     steps: before?.steps ?? 0,

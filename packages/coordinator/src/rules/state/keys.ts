@@ -71,6 +71,7 @@ export const keys = {
   stagedPart: (digest: string, part: number): string => `staged/${digest}/${padded(part)}`,
   /** How the tasks are shared between versions of the team. Absent while there was only one. */
   rollout: "rollout",
+  earlierRetentions: "retentions",
   version: kept((id) => `version/${id}`) as ById,
   versions: "version/",
   /** An agent as declared by a version that is not the current one. Agents of the current version are under `agent/`. */
@@ -149,6 +150,7 @@ export const keys = {
   event: kept((conversation, seq: number) => `event/${conversation}/${padded(seq)}`) as ByNumber,
   events: (conversation: string): string => `event/${conversation}/`,
   file: (id: string): string => `file/${id}`,
+  files: "file/",
   heldFile: (conversation: string, id: string): string => `held/${conversation}/${id}`,
   heldFiles: (conversation: string): string => `held/${conversation}/`,
   /** The sum of a space's files. */

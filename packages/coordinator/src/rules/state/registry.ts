@@ -15,6 +15,7 @@ import { type Application, ok, refused } from "./application.ts";
 import { noteHistory } from "./history.ts";
 import { openTasks } from "./install-team.ts";
 import { keys } from "./keys.ts";
+import { retentionWarning } from "./memory-retention.ts";
 import type { WorkerRecord } from "./records.ts";
 import { someNames } from "./some-names.ts";
 import { dropStaged, stagedTeam } from "./staging.ts";
@@ -59,7 +60,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   }
   const foreign = refuseOtherTeam(app, manifest);
   if (foreign !== undefined) return foreign;
-  const warning = sameNumber(app, manifest);
+  const warning = [sameNumber(app, manifest), retentionWarning(app, manifest)].filter(Boolean).join("; ") || undefined;
   arrive(app, { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) }, share);
   followWorkers(app);
   if (command.manifest === undefined) dropStaged(app);

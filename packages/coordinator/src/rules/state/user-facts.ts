@@ -10,11 +10,22 @@ import type { Application } from "./application.ts";
 import { withCallers } from "./callers.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
+import { provenRetention } from "./memory-retention.ts";
 import type { ConversationRecord, TaskRecord } from "./records.ts";
 import { listHolder } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
-import { changeUserFacts, type FactChanges, fitsUser, personOf, personOfTask, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
+import {
+  changeUserFacts,
+  type FactChanges,
+  fitsUser,
+  personOf,
+  personOfTask,
+  retentionIn,
+  USER_FACTS_TOO_LARGE,
+  userOf,
+} from "./user-memory.ts";
 import type { KnownRecord, UserFact } from "./user-records.ts";
+import { versionFor, versionOfWorker } from "./version-choice.ts";
 
 function note({ tx }: Application, task: TaskRecord, record: KnownRecord, version: number = task.known?.version ?? 0): TaskRecord {
   const count = (task.known?.count ?? 0) + 1;
@@ -33,17 +44,17 @@ export function removeNotes(app: Application, task: TaskRecord): void {
   for (let k = known?.count ?? 0; k > 0; k--) app.tx.remove(keys.known(id, k));
 }
 
-/** U2, before the first start of the task's open step. */
-export function pinUserFacts(app: Application, task: TaskRecord): TaskRecord {
+/** U2, before the first start of the task's open step on this worker. */
+export function pinUserFacts(app: Application, task: TaskRecord, worker: string): TaskRecord {
   if (task.user === undefined || task.undoing !== undefined || task.step?.members.every(({ start }) => start === 0) !== true) return task;
-  const person = personOfTask(app.tx, task);
+  const person = personOfTask(app.tx, task, versionOfWorker(app.tx, worker));
   const { facts = {}, version = 0 } = (person === undefined ? undefined : userOf(app.tx, person)) ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
   return note(app, task, { step: task.step.n, seen }, version);
 }
 
-/** What a step sees. Undefined if the task has no user, or the team has no memory. */
+/** What a step sees. Undefined if the task has no user, or its version has no memory. */
 export function userFactsAt(tx: StateReader, task: TaskRecord, step: number): FactsDelta | undefined {
   for (const record of notesOf(tx, task)) if ("seen" in record && record.step <= step) return record.seen;
   return personOfTask(tx, task) === undefined ? undefined : {};
@@ -54,10 +65,12 @@ export const USER_MISSING: TaskError = {
   message: 'a fact whose name begins with "user:" belongs to a user, and the task has no `user`',
 };
 
-/** The names among these that belong to a user. */
-export function userNamesIn(tx: StateReader, delta: FactsDelta): readonly string[] {
+/** The names among these that belong to a user. Without a task, those that do so in each version that gets tasks. */
+export function userNamesIn(tx: StateReader, task: TaskRecord | undefined, delta: FactsDelta): readonly string[] {
   const names = Object.keys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
-  return names.length === 0 || tx.team()?.userRetentionMs === undefined ? [] : names;
+  if (names.length === 0) return [];
+  const retentions = task === undefined ? [retentionIn(tx, undefined), provenRetention(tx)] : [retentionIn(tx, versionFor(tx, task))];
+  return retentions.includes(undefined) ? [] : names;
 }
 
 export type FactsSet =
@@ -73,7 +86,7 @@ export function setFacts(
   origin: FactProvenance,
 ): FactsSet {
   const { tx } = app;
-  const names = userNamesIn(tx, delta);
+  const names = userNamesIn(tx, task, delta);
   if (names.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);
     return conversation === undefined ? { error: FACTS_TOO_LARGE } : { task, conversation, facts: delta };
@@ -90,7 +103,7 @@ export function setFacts(
   const conversation = mergeFacts(app, before, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = userOf(tx, person)?.facts ?? {};
-  changeUserFacts(app, person, changes);
+  changeUserFacts(app, person, changes, task);
   const replaced: KnownRecord = { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]) };
   listHolder(app, task.id, person, replaced, true);
   return { task: note(app, task, replaced), conversation, facts };
@@ -98,8 +111,9 @@ export function setFacts(
 
 /** U3. A fact that somebody else has set or removed since stays as it is. @param isUndone whether the step's change of this name is taken back */
 export function undoUserFacts(app: Application, task: TaskRecord, isUndone: (step: number, name: string) => boolean): void {
-  const person = personOfTask(app.tx, task);
-  if (person === undefined) return;
+  if (task.user === undefined) return;
+  // The notes tell what was set. The version that undoes it may have no memory.
+  const person = personOf(spaceOf(task.id), task.user);
   const now = userOf(app.tx, person)?.facts ?? {};
   const earlier = new Map<string, UserFact | null>();
   const lasting = new Set<string>();
@@ -112,5 +126,5 @@ export function undoUserFacts(app: Application, task: TaskRecord, isUndone: (ste
   }
   if (earlier.size === 0) return;
   const changes = [...earlier];
-  changeUserFacts(app, person, fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]));
+  changeUserFacts(app, person, fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]), task);
 }

@@ -7,10 +7,12 @@ import { type Application, ok, refused } from "./application.ts";
 import { listExpiry, unlistExpiry } from "./expiries.ts";
 import { factBytes } from "./facts.ts";
 import { keys } from "./keys.ts";
+import { provenRetention, retentionAtLeast } from "./memory-retention.ts";
 import type { TaskRecord } from "./records.ts";
 import { forgetReplaced, hasHolders } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { TraceRecord, UserFact, UserRecord } from "./user-records.ts";
+import { settingsOf, versionFor } from "./version-choice.ts";
 
 export const USER_FACTS_TOO_LARGE: { readonly code: "TRIAD_FACTS_TOO_LARGE"; readonly message: string } = {
   code: "TRIAD_FACTS_TOO_LARGE",
@@ -22,9 +24,13 @@ const NOBODY: UserRecord = { facts: {}, version: 0, first: 1, next: 1, exchangeB
 /** A person is a name within a space. This is both as a part of a key. The name comes first, so that all spaces with it can be listed. */
 export const personOf = (space: string, user: string): string => `${encodeURIComponent(user.toWellFormed())} ${space}`;
 
-/** Undefined if the task has no user, or the team has no memory. */
-export function personOfTask(tx: StateReader, { id, user }: TaskRecord): string | undefined {
-  return user === undefined || tx.team()?.userRetentionMs === undefined ? undefined : personOf(spaceOf(id), user);
+/** Undefined if the version has no memory. */
+export const retentionIn = (tx: StateReader, version: string | undefined): number | undefined => settingsOf(tx, version).userRetentionMs;
+
+/** Undefined if the task has no user, or the version that runs it has no memory. */
+export function personOfTask(tx: StateReader, task: TaskRecord, version?: string): string | undefined {
+  if (task.user === undefined || retentionIn(tx, version ?? versionFor(tx, task)) === undefined) return undefined;
+  return personOf(spaceOf(task.id), task.user);
 }
 
 export const userOf = (tx: StateReader, person: string): UserRecord | undefined => tx.get(keys.user(person)) as UserRecord | undefined;
@@ -48,10 +54,12 @@ function putTrace({ tx }: Application, conversation: string, person: string, ite
   else tx.remove(key);
 }
 
-/** Returns the user's record after a task or a person has added something. */
-function touched({ tx, at }: Application, person: string): UserRecord {
-  const before = userOf(tx, person) ?? NOBODY;
-  return { ...before, lastAt: at, keepMs: tx.team()?.userRetentionMs ?? before.keepMs };
+/** Returns the user's record after a task or a person has added something. memory-retention.ts has the rules. */
+function touched(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
+  const before = userOf(app.tx, person) ?? NOBODY;
+  const own = task === undefined ? provenRetention(app.tx) : retentionIn(app.tx, versionFor(app.tx, task));
+  const keepMs = own ?? (before.keepMs || (retentionIn(app.tx, undefined) ?? 0));
+  return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, retentionAtLeast(app)) };
 }
 
 /** Stores the record without the exchanges that are too old or too many, or removes it if nothing is left. */
@@ -103,8 +111,8 @@ export function fitsUser(tx: StateReader, person: string, changes: FactChanges):
 }
 
 /** The last change of a name wins. Call `fitsUser` first. */
-export function changeUserFacts(app: Application, person: string, changes: FactChanges): void {
-  putUser(app, person, withFacts(app, person, touched(app, person), changes));
+export function changeUserFacts(app: Application, person: string, changes: FactChanges, task?: TaskRecord): void {
+  putUser(app, person, withFacts(app, person, touched(app, person, task), changes));
 }
 
 /** Remembers a completed task. What agents say to each other and what a guardrail has refused is left out. */
@@ -112,7 +120,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
   const person = personOfTask(app.tx, task);
   if (person === undefined || app.rehearsal || task.status !== "completed" || task.parent !== undefined || task.refusal === "input") return;
   const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
-  const user = touched(app, person);
+  const user = touched(app, person, task);
   const { id, conversation, output } = task;
   const texts = { input: cut(app.tx.input(id)?.input ?? ""), output: cut(typeof output === "string" ? output : (output?.head ?? "")) };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
@@ -163,7 +171,7 @@ export function expireUser(app: Application, person: string): void {
 
 export function setUserFacts(app: Application, { space, user, facts, who = "" }: SetUserFacts): CommandResult {
   const person = personOf(space, user);
-  if (app.tx.team()?.userRetentionMs === undefined && userOf(app.tx, person) === undefined)
+  if ((retentionIn(app.tx, undefined) ?? provenRetention(app.tx)) === undefined && userOf(app.tx, person) === undefined)
     return refused("TRIAD_BAD_REQUEST", "the team remembers nothing about users; give it `memory: true`");
   const other = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
   if (other !== undefined) return refused("TRIAD_BAD_REQUEST", `the name of a user's fact begins with "user:", and "${other}" does not`);

@@ -3,9 +3,9 @@
  * begins on the current version if a hash of its id is below that share. Called tasks go with their callers. No record is needed for any of this.
  */
 
-import { limits } from "@triad/protocol";
+import { type AgentManifest, limits } from "@triad/protocol";
 import { keys } from "./keys.ts";
-import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, WorkerRecord } from "./records.ts";
+import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, TeamRecord, WorkerRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** The version that a worker runs. If the worker did not report it, a version with the same declarations. */
@@ -67,6 +67,29 @@ function sideOf(tx: StateReader, rollout: RolloutRecord, task: TaskRecord): { re
   const soFar = versionSoFar(tx, task);
   if (soFar !== undefined) return { isNew: soFar === rollout.current, isBound: true };
   return { isNew: placeOf(`${rollout.current} ${task.conversation}`) < rollout.share, isBound: false };
+}
+
+/** The version that runs the task's open step, or is to run it. Of an ended task, the last one that ran it. */
+export function versionFor(tx: StateReader, task: TaskRecord): string | undefined {
+  const rollout = tx.rollout();
+  if (rollout === undefined) return undefined;
+  const isBound = task.phase === "ended" || task.step?.members.some(({ worker }) => worker !== "") === true;
+  return (isBound ? versionOfTask(tx, task) : undefined) ?? (sideOf(tx, rollout, task).isNew ? rollout.current : rollout.before);
+}
+
+/** What a version declares for the whole team. The current version tells for one that is no longer known. */
+export function settingsOf(tx: StateReader, version: string | undefined): Pick<TeamRecord, "entry" | "userRetentionMs"> {
+  const team = tx.team() ?? {};
+  const other = version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);
+  if (other === undefined) return team;
+  const entry = other.entry === undefined ? tx.team()?.entry : other.entry;
+  return { ...other.team, ...(entry == null ? {} : { entry }) };
+}
+
+/** An agent as a version declares it. If that version lacks it, another one runs it. */
+export function manifestIn(tx: StateReader, version: string | undefined, agent: string): AgentManifest | undefined {
+  const isOther = version !== undefined && version !== tx.rollout()?.current;
+  return ((isOther ? tx.versionAgent(version, agent) : undefined) ?? tx.agent(agent))?.manifest;
 }
 
 /** Whether a version has been without workers for so long that it is dropped. */

@@ -27,10 +27,17 @@ export interface VersionRecord {
   /** Its declarations without the agents. */
   readonly team: Omit<TeamManifest, "agents" | "prototypes">;
   readonly agents: readonly string[];
+  /** Its agent with `isEntry`, or null. From level 4 on. */
+  readonly entry?: string | null;
   /** Log time since when it has had no worker. */
   readonly emptyAt?: number;
   /** A warning for its author. */
   readonly warning?: string;
+}
+
+/** The retentions of memory of versions that have had all tasks. Each still applies until its time. From level 4 on. */
+export interface EarlierRetentions {
+  readonly earlier: readonly { readonly keepMs: number; readonly until: number }[];
 }
 
 export interface VersionAgentRecord {

@@ -12,6 +12,7 @@ import type { Application } from "./application.ts";
 import { noteRollout } from "./history.ts";
 import { dropExtras, type Extra, install } from "./install-team.ts";
 import { keys } from "./keys.ts";
+import { holdRetention } from "./memory-retention.ts";
 import type { Transaction } from "./transaction.ts";
 import { versionOf } from "./version-choice.ts";
 import type { VersionRecord } from "./version-records.ts";
@@ -34,7 +35,8 @@ const kept = (known: readonly string[], version: string): readonly string[] =>
 function recordOf(app: Application, { id, digest, manifest, warning }: NewVersion): VersionRecord {
   const { agents, prototypes: _prototypes, ...team } = manifest;
   const names = agents.map(({ name }) => name);
-  return { id, at: app.tx.version(id)?.at ?? app.at, digest, team, agents: names, ...(warning === undefined ? {} : { warning }) };
+  const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
+  return { id, at: app.tx.version(id)?.at ?? app.at, digest, team, agents: names, entry, ...(warning === undefined ? {} : { warning }) };
 }
 
 /** Records the existing team as version `id` when versions are used for the first time. */
@@ -120,6 +122,7 @@ export function direct(app: Application, id: string, share: number): boolean {
   const { tx } = app;
   const rollout = tx.rollout();
   if (rollout?.current === id) {
+    holdRetention(app);
     const isAlone = rollout.before === undefined || !versionsWithWorkers(tx).has(rollout.before);
     tx.put(keys.rollout, { ...rollout, share: isAlone ? 1 : share, since: app.at });
     if (tx.rollout()?.share !== rollout.share) noteRollout(app);
@@ -142,7 +145,12 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
   const { tx } = app;
   const rollout = tx.rollout();
   const leaving = rollout === undefined ? undefined : tx.version(rollout.current);
-  if (leaving !== undefined) saveAgents(app, leaving.id, leaving.agents);
+  holdRetention(app);
+  if (leaving !== undefined) {
+    saveAgents(app, leaving.id, leaving.agents);
+    // A record of level 3 lacks it.
+    tx.put(keys.version(leaving.id), { ...leaving, entry: tx.team()?.entry ?? null });
+  }
   for (const name of tx.version(version.id)?.agents ?? []) tx.remove(keys.versionAgent(version.id, name));
   tx.put(keys.version(version.id), recordOf(app, version));
   const running = versionsWithWorkers(tx);
@@ -224,6 +232,7 @@ function succeed(app: Application, running: ReadonlySet<string>): boolean {
 /** Drops a version (V2). */
 function giveUp(app: Application, { id, agents }: VersionRecord): void {
   const { tx } = app;
+  holdRetention(app);
   forget(tx, id, agents);
   const rollout = tx.rollout();
   if (rollout?.before === id) {
