@@ -184,6 +184,32 @@ it("takes files from a chat page, and passes only their ids on", async () => {
   expect(new Set(tasks.map(({ conversation }) => conversation)).size).toBe(1);
 });
 
+it("takes its files along in a backup, and counts those that a restore lacks", async () => {
+  const [backup, copy] = [join(folder, "monday.triad"), join(folder, "copy")];
+  const terms = pdf("terms");
+  await client.files.upload(terms, "terms.pdf");
+  const { files, missingFiles } = JSON.parse(await triad("backup", backup, "--files", copy, "--json"));
+  expect([readdirSync(copy).length, missingFiles]).toEqual([files, 0]);
+  const name = readdirSync(copy).find((one) => readFileSync(join(copy, one)).equals(terms)) ?? "";
+  const restore = async (into: string, ...more: string[]): Promise<unknown> => {
+    const place = BUCKET === undefined ? {} : { TRIAD_FILES: `${store.TRIAD_FILES}/${into}` };
+    const args = [MAIN, "restore", backup, "--data-dir", join(folder, into), "--json", ...more];
+    return JSON.parse((await promisify(execFile)(process.execPath, args, { env: { ...env, ...place } })).stdout);
+  };
+  expect(await restore("bare")).toMatchObject({ files, missingFiles: files });
+  writeFileSync(join(copy, name), pdf("TERMS"));
+  expect(await restore("damaged", "--files", copy)).toMatchObject({ files, missingFiles: 1 });
+
+  // An interrupted copy is made again.
+  writeFileSync(join(copy, name), terms.subarray(0, 5));
+  await triad("backup", backup, "--files", copy);
+  expect(await restore("whole", "--files", copy)).toMatchObject({ files, missingFiles: 0 });
+  const place = BUCKET === undefined ? {} : { TRIAD_FILES: `${store.TRIAD_FILES}/whole` };
+  const again = [MAIN, "backup", backup, "--from", join(folder, "whole"), "--files", join(folder, "again")];
+  await promisify(execFile)(process.execPath, again, { env: { ...env, ...place } });
+  expect(readFileSync(join(folder, "again", name))).toEqual(terms);
+});
+
 it("shows files and the user in the dashboard, where a person corrects a fact", async () => {
   await using browser = await startBrowser();
   await using one = await openPage(browser, `${url}/#/try`);

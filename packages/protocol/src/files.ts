@@ -24,6 +24,8 @@ export const addFile = z.object({
   type: z.literal("AddFile"),
   object: token,
   file: fileSchema,
+  /** The object that had these bytes, and that the store has lost. Any other one stays. From feature level 4. */
+  replaces: optional(token),
   made: optional(z.object({ task: id, attach: z.boolean() })),
 });
 /** The object is whole. */
@@ -36,6 +38,9 @@ export const dropObjects = z.object({
 });
 /** With `abandoned`, these uploads have failed, and their objects are garbage. Otherwise the store no longer has this garbage. */
 export interface DropObjects extends Shape<typeof dropObjects> {}
+
+/** A backup copies files, so retention removes none for RETENTION_PAUSE_MS. From feature level 4. */
+export const pauseRetention = z.object({ type: z.literal("PauseRetention") });
 
 const part = bytesMax(limits.FILE_PART_BYTES);
 

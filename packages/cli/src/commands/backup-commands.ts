@@ -9,6 +9,7 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     .option("--url <url>", "address of a coordinator, such as http://127.0.0.1:7070")
     .option("--data-dir <dir>", "data directory of a cluster that `triad up` started (default: .triad)")
     .option("--from <dir>", "back up a stopped cluster: the folder of one coordinator, or the whole data directory")
+    .option("--files <dir>", "also copy the uploaded files into this folder; those that it has already are skipped")
     .option("--json", "print JSON")
     .action(async (file: string, options) => done(await (await import("./backup.ts")).runBackup(file, options)));
   program
@@ -17,6 +18,7 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     .argument("<file>", "the backup file")
     .option("--data-dir <dir>", "an empty data directory for the cluster (default: .triad)")
     .option("--coordinators <n>", "number of coordinators (default: as many as before)")
+    .option("--files <dir>", "the folder of `triad backup --files`; its files go to TRIAD_FILES, or else into the data directory")
     .option("--json", "print JSON")
     .action(async (file: string, options) => done(await (await import("./restore.ts")).runRestore(file, options)));
 }

@@ -1,11 +1,11 @@
 /** `triad backup FILE`: writes everything that a cluster has accepted to one file. The source is the running cluster, or the folders of a stopped one. */
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { BackupContents, BackupProgress } from "@triad/coordinator/backup";
-import { errorFromBody, messageOf, TriadError } from "@triad/protocol/words";
+import type { BackupContents, BackupProgress, CopiedFiles } from "@triad/coordinator/backup";
+import { messageOf, TriadError } from "@triad/protocol/words";
+import { ask, filesOfCluster, pauseRetention } from "../backups/cluster-source.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { refuseRunning } from "../cluster/preflight.ts";
-import { apiToken } from "../configuration.ts";
 import { clusterUrls } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note } from "../output.ts";
@@ -16,33 +16,55 @@ export interface BackupFlags {
   readonly url?: string;
   readonly dataDir?: string;
   readonly from?: string;
+  readonly files?: string;
   readonly json?: boolean;
 }
 
+/** A running cluster, or the folder of a stopped one. */
+type Origin = { readonly urls: readonly string[] } | { readonly from: string };
+
 export async function runBackup(word: string, flags: BackupFlags): Promise<number> {
   const file = pathOf("FILE", word);
-  const write = await writerOf(file, flags);
-  const contents = await withProgress(`writing ${file}`, (say) => write(progressOf(say)));
-  report(file, contents, flags.json === true);
+  const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
+  const origin = await originOf(flags);
+  using _pause = folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
+  const contents = await withProgress(`writing ${file}`, (say) =>
+    "urls" in origin ? fromCluster(file, origin.urls, progressOf(say)) : fromFolder(file, origin.from, progressOf(say)),
+  );
+  const copied = folder === undefined ? undefined : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
+  report(file, contents, copied, flags.json === true);
   return EXIT.done;
 }
 
-/** Checks the flags and returns the function that writes the backup. */
-async function writerOf(file: string, flags: BackupFlags): Promise<(progress: BackupProgress) => Promise<BackupContents>> {
-  if (flags.from === undefined) {
-    const urls = await clusterUrls(flags);
-    return (progress) => fromCluster(file, urls, progress);
-  }
+async function originOf(flags: BackupFlags): Promise<Origin> {
+  if (flags.from === undefined) return { urls: await clusterUrls(flags) };
   if (flags.url !== undefined || flags.dataDir !== undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       "--from reads the folder of a stopped cluster; it can't be combined with --url or --data-dir, which name a running one",
     );
-  const from = pathOf("--from", flags.from);
-  return (progress) => fromFolder(file, from, progress);
+  return { from: pathOf("--from", flags.from) };
 }
 
-function pathOf(name: string, word: string): string {
+async function takeFiles(file: string, origin: Origin, folder: string): Promise<CopiedFiles> {
+  const { copyFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import("@triad/coordinator/backup");
+  try {
+    const source = "urls" in origin ? filesOfCluster(origin.urls) : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    return await copyFiles(await filesOfBackup(file), source, folderStore(folder));
+  } catch (cause) {
+    const message = `${file} is written, but ${folder} lacks some of its files: ${messageOf(cause)}`;
+    throw new TriadError("TRIAD_BACKUP_FAILED", message, { file, folder }, { cause });
+  }
+}
+
+/** @param from a data directory, or the folder of a coordinator in one */
+function filesFolderOf(from: string): string {
+  const own = new ClusterFiles(from).filesFolder;
+  return existsSync(own) || existsSync(join(from, "cluster.json")) ? own : new ClusterFiles(dirname(from)).filesFolder;
+}
+
+export function pathOf(name: string, word: string): string {
   const parsed = parsePath(word);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${name} ${parsed.problem}`);
   return resolve(parsed.value);
@@ -63,33 +85,7 @@ export function megabytes(bytes: number): string {
 
 async function fromCluster(file: string, urls: readonly string[], progress: BackupProgress): Promise<BackupContents> {
   const { writeBackup } = await import("@triad/coordinator/backup");
-  return writeBackup(file, () => ask(urls), progress);
-}
-
-/** Returns the backup from the first coordinator that delivers one. If none does, throws the last refusal. */
-async function ask(urls: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
-  const token = apiToken();
-  const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  let refusal = new TriadError(
-    "TRIAD_CLUSTER_UNREACHABLE",
-    `no coordinator answers at ${urls.join(", ")}; to back up a stopped cluster, use --from DIR`,
-  );
-  for (const url of urls) {
-    const response = await fetch(new URL("/v1/backup", url), { headers }).catch(() => undefined);
-    if (response === undefined) continue;
-    if (response.ok && response.body !== null) return response.body;
-    refusal = await refusalOf(response);
-    if (!refusal.retryable) break;
-  }
-  throw refusal;
-}
-
-async function refusalOf(response: Response): Promise<TriadError> {
-  const body: unknown = await response.json().catch(() => undefined);
-  const error = typeof body === "object" && body !== null && "error" in body ? body.error : undefined;
-  if (typeof error === "object" && error !== null && "code" in error && "message" in error)
-    return errorFromBody({ code: String(error.code), message: String(error.message) });
-  return new TriadError("TRIAD_BACKUP_FAILED", `${response.url} answered with status ${response.status}`);
+  return writeBackup(file, () => ask(urls, "/v1/backup"), progress);
 }
 
 /** `from` is one coordinator's folder, or a whole cluster's. In that case the coordinator with the latest end of the log is used. */
@@ -127,14 +123,19 @@ function addressesFor(folder: string): readonly string[] {
   return beside.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
 }
 
-const WITHOUT_FILES =
-  "a backup has no uploaded files; if tasks have any, copy the folder `files` of the data directory, or the bucket, now";
+const WITHOUT_FILES = "a backup has no uploaded files; if tasks have any, add --files DIR";
 
-function report(file: string, contents: BackupContents, asJson: boolean): void {
+function report(file: string, contents: BackupContents, copied: CopiedFiles | undefined, asJson: boolean): void {
   const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
+  const bytes = state.bytes + chunks.bytes;
   if (missingChunks > 0)
     note(`warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`);
-  if (!asJson) note(WITHOUT_FILES);
-  if (asJson) json({ file, cluster, takenAt, index, bytes: state.bytes + chunks.bytes, chunks: chunks.count, missingChunks });
-  else data(`${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(state.bytes + chunks.bytes)}`);
+  if (copied !== undefined && copied.missingFiles > 0)
+    note(
+      `warning: ${copied.missingFiles} of ${copied.files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
+    );
+  if (!asJson && copied === undefined) note(WITHOUT_FILES);
+  const files = copied === undefined ? "" : `, and ${copied.files - copied.missingFiles} files`;
+  if (asJson) json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });
+  else data(`${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(bytes)}${files}`);
 }

@@ -1,6 +1,7 @@
 /** `triad restore FILE`: checks a backup and creates a data directory from it, which `triad up` can start. */
-import { resolve } from "node:path";
-import { TriadError } from "@triad/protocol/words";
+import { statSync } from "node:fs";
+import type { CopiedFiles } from "@triad/coordinator/backup";
+import { messageOf, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { assertEmpty, restoreCluster } from "../cluster/restored-cluster.ts";
 import { readConfigFile, resolveSettings } from "../configuration.ts";
@@ -8,20 +9,21 @@ import { EXIT } from "../exit-code.ts";
 import { data, json, note } from "../output.ts";
 import { withProgress } from "../progress.ts";
 import { coordinators, dataDir } from "../settings.ts";
-import { parsePath } from "../values.ts";
-import { megabytes, progressOf } from "./backup.ts";
+import { megabytes, pathOf, progressOf } from "./backup.ts";
 
 export interface RestoreFlags {
   readonly dataDir?: string;
   readonly coordinators?: string;
+  readonly files?: string;
   readonly json?: boolean;
 }
 
 export async function runRestore(word: string, flags: RestoreFlags): Promise<number> {
-  const { json: asJson, ...given } = flags;
-  const parsed = parsePath(word);
-  if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `FILE ${parsed.problem}`);
-  const file = resolve(parsed.value);
+  const { json: asJson, files: named, ...given } = flags;
+  const file = pathOf("FILE", word);
+  const folder = named === undefined ? undefined : pathOf("--files", named);
+  if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, { file: folder });
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ dataDir, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
@@ -38,11 +40,38 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
     note(
       `warning: ${missingChunks} chunks of large outputs are missing from the backup; their tasks are restored, their full texts are not`,
     );
-  const { cluster } = identity;
-  if (asJson === true) json({ cluster, dataDir: files.dataDir, from: contents.cluster, takenAt, index, missingChunks });
+  const {
+    cluster,
+    coordinators: [first],
+  } = identity;
+  const copied = await restoreFiles(files, first?.id ?? "", folder);
+  if (copied !== undefined && copied.missingFiles > 0)
+    note(
+      `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${placeOfFiles(files)}; copy them there, or their tasks lack them`,
+    );
+  if (asJson === true) json({ cluster, dataDir: files.dataDir, from: contents.cluster, takenAt, index, missingChunks, ...copied });
   else
     data(
       `cluster ${cluster} is in ${files.dataDir}, with the data of ${contents.cluster} from ${takenAt}; start it with \`triad up --data-dir ${files.dataDir}\``,
     );
   return EXIT.done;
+}
+
+const placeOfFiles = (files: ClusterFiles): string => process.env["TRIAD_FILES"] || files.filesFolder;
+
+/** Copies the files if there is a folder, and counts those that the store lacks. Returns nothing if the store can't be asked. */
+async function restoreFiles(files: ClusterFiles, coordinator: string, folder: string | undefined): Promise<CopiedFiles | undefined> {
+  const { copyFiles, filesIn, folderStore, sourceOf, stateFolder, storeOf } = await import("@triad/coordinator/backup");
+  try {
+    const named = filesIn(stateFolder(files.storeFolder(coordinator)));
+    const source = folder === undefined ? undefined : sourceOf(folderStore(folder));
+    return await copyFiles(named, source, await storeOf(process.env, files.filesFolder));
+  } catch (cause) {
+    if (folder !== undefined) {
+      const message = `the cluster is restored, but not all files; copy ${folder} to ${placeOfFiles(files)}: ${messageOf(cause)}`;
+      throw new TriadError("TRIAD_BACKUP_FAILED", message, { folder }, { cause });
+    }
+    note(`warning: the files in ${placeOfFiles(files)} could not be checked: ${messageOf(cause)}`);
+    return undefined;
+  }
 }

@@ -1,7 +1,7 @@
 /** A store of files for tests of teams. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type { ObjectStore } from "../log/files/object-store.ts";
+import { MissingObject, type ObjectStore } from "../log/files/object-store.ts";
 
 export function objectsInMemory(): ObjectStore {
   const objects = new Map<string, Uint8Array>();
@@ -9,7 +9,7 @@ export function objectsInMemory(): ObjectStore {
     put: async (object, bytes) => void objects.set(object, await buffer(bytes)),
     async read(object, from, to) {
       const bytes = objects.get(object);
-      if (bytes === undefined) throw new Error(`there is no object ${object}`);
+      if (bytes === undefined) throw new MissingObject(object);
       return Readable.from([bytes.subarray(from, to)]);
     },
     remove: async (object) => void objects.delete(object),

@@ -403,6 +403,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { id, state: "draining" };
   }
 
+  pauseRetention(): Promise<void> {
+    return Promise.resolve();
+  }
+
   noteBackup(_who: string): Promise<void> {
     return Promise.resolve();
   }

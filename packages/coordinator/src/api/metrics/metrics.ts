@@ -79,6 +79,10 @@ export class Metrics {
     "triad_webhooks_pending",
     "Webhooks that are not accepted yet, of all addresses. 0 at followers.",
   );
+  readonly filesStuck: Gauge = this.#gauge(
+    "triad_files_stuck",
+    "Objects of deleted files and of broken uploads that this coordinator has failed to remove from the store. It tries again every 30 seconds.",
+  );
   /** A counter, not a gauge: a coordinator whose state differs stops within a heartbeat, possibly between two scrapes. */
   readonly stateDifferences: Counter = this.#counter(
     "triad_state_differences_total",

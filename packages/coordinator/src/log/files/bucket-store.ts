@@ -1,86 +1,160 @@
-/** Objects in an S3 bucket. It reads the variables of the AWS command line. */
+/** Objects in an S3 bucket. It reads the variables of the AWS command line. Only a coordinator with an `s3://` address loads this file. */
+import http from "node:http";
+import https from "node:https";
+import { type CompletedPart, S3, S3ServiceException } from "@aws-sdk/client-s3";
 import { TriadError } from "@triad/protocol";
-import { S3mini } from "s3mini";
-import type { ObjectStore } from "./object-store.ts";
+import { MissingObject, type ObjectStore } from "./object-store.ts";
 
 /** The smallest part that S3 takes. */
 const PART_BYTES = 5 * 1024 * 1024;
-const REQUEST_MS = 600_000;
+/** A request fails if its connection is silent for this long. */
+const SILENT_MS = 600_000;
+/** The requests of a removal carry no bytes, and a deletion waits for them. */
+const REMOVAL_MS = 30_000;
+/** Each repeated request of an upload can leave a version. Far more than that means that the server does not delete them. */
+const VERSIONS_MAX = 64;
+/** The version of an object that was stored while the bucket had no versioning. */
+const NO_VERSION = "null";
 
-/** Node copies a body of bytes, twice if it may be redirected. It sends a stream as it is. */
-const fetchInPlace: typeof fetch = (url, init) => {
-  const bytes = init?.body;
-  if (!(bytes instanceof Uint8Array)) return fetch(url, init);
-  const headers = new Headers(init?.headers);
-  headers.set("content-length", String(bytes.length));
-  return fetch(url, { ...init, headers, body: ReadableStream.from([bytes]), duplex: "half", redirect: "error" });
-};
+interface Place {
+  readonly Bucket: string;
+  readonly Key: string;
+}
+
+const statusOf = (error: unknown): number | undefined => (error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined);
 
 /** @param address `s3://BUCKET` or `s3://BUCKET/FOLDER` @throws TriadError TRIAD_CONFIG_INVALID */
 export function bucketStore(address: string, env: Readonly<Record<string, string | undefined>>): ObjectStore {
   const [, bucket, folder = ""] = /^s3:\/\/([a-z0-9][a-z0-9.-]+)(?:\/([\w./-]*?)\/?)?$/.exec(address) ?? [];
   if (bucket === undefined) throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_FILES must be a folder, s3://BUCKET or s3://BUCKET/FOLDER");
-  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, AWS_REGION } = env;
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN: sessionToken } = env;
   if (!accessKeyId || !secretAccessKey)
     throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_FILES names a bucket; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-  const region = AWS_REGION || "us-east-1";
-  const server = (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || `https://s3.${region}.amazonaws.com`).replace(/\/+$/, "");
-  const s3 = new S3mini({
-    accessKeyId,
-    secretAccessKey,
+  const region = env["AWS_REGION"] || "us-east-1";
+  const s3 = new S3({
     region,
-    endpoint: `${server}/${bucket}`,
-    requestAbortTimeout: REQUEST_MS,
-    fetch: fetchInPlace,
+    endpoint: env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || `https://s3.${region}.amazonaws.com`,
+    credentials: { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}) },
+    // The variables above decide alone. The SDK would also read these settings from a profile.
+    ...{ forcePathStyle: true, useDualstackEndpoint: false, useFipsEndpoint: false, defaultsMode: "legacy" },
+    // The signature covers the bytes already, and many other servers refuse the newer checksums.
+    ...{ requestChecksumCalculation: "WHEN_REQUIRED", responseChecksumValidation: "WHEN_REQUIRED" },
+    // The agents of the process know its proxy. A request with `Expect` would get another agent.
+    expectContinueHeader: false,
+    requestHandler: { httpAgent: http.globalAgent, httpsAgent: https.globalAgent, socketTimeout: SILENT_MS },
   });
-  const keyOf = (object: string): string => (folder === "" ? object : `${folder}/${object}`);
-  return {
-    put: (object, bytes) => put(s3, keyOf(object), bytes),
-    async read(object, from, to) {
-      const { body } = await s3.getObjectRaw(keyOf(object), false, from, to);
-      if (body === null) throw new Error("the bucket sent no bytes");
-      return body;
-    },
-    async remove(object) {
-      const key = keyOf(object);
-      for (const id of uploadIdsIn(await s3.listMultipartUploads("/", "", "GET", { prefix: key }), key))
-        await s3.abortMultipartUpload(key, id);
-      await s3.deleteObject(key);
-    },
-  };
+  return new BucketStore(s3, (object) => ({ Bucket: bucket, Key: folder === "" ? object : `${folder}/${object}` }));
 }
 
-/** A small object needs one request. A large one goes in parts, through one buffer. */
-async function put(s3: S3mini, key: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-  const part = Buffer.allocUnsafeSlow(PART_BYTES);
-  const sent: Awaited<ReturnType<S3mini["uploadPart"]>>[] = [];
-  let upload: string | undefined;
-  let filled = 0;
-  const send = async (): Promise<void> => {
-    upload ??= await s3.getMultipartUploadId(key);
-    sent.push(await s3.uploadPart(key, upload, part.subarray(0, filled), sent.length + 1));
-    filled = 0;
-  };
-  for await (const piece of bytes) {
-    for (let at = 0; at < piece.length; ) {
-      if (filled === PART_BYTES) await send();
-      const some = piece.subarray(at, at + PART_BYTES - filled);
-      part.set(some, filled);
-      filled += some.length;
-      at += some.length;
+class BucketStore implements ObjectStore {
+  private readonly s3: S3;
+  private readonly placeOf: (object: string) => Place;
+  /** The ids of the uploads in parts that this process has begun and not completed, by their keys. */
+  private readonly begun = new Map<string, string>();
+
+  constructor(s3: S3, placeOf: (object: string) => Place) {
+    this.s3 = s3;
+    this.placeOf = placeOf;
+  }
+
+  /** A small object needs one request. A large one goes in parts, through one buffer. */
+  async put(object: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const place = this.placeOf(object);
+    const part = Buffer.allocUnsafeSlow(PART_BYTES);
+    const Parts: CompletedPart[] = [];
+    let filled = 0;
+    const send = async (): Promise<string> => {
+      const UploadId = this.begun.get(place.Key) ?? (await this.begin(place));
+      const PartNumber = Parts.length + 1;
+      const { ETag } = await this.s3.uploadPart({ ...place, UploadId, PartNumber, Body: part.subarray(0, filled) });
+      Parts.push({ ETag, PartNumber });
+      filled = 0;
+      return UploadId;
+    };
+    for await (const piece of bytes) {
+      for (let at = 0; at < piece.length; ) {
+        if (filled === PART_BYTES) await send();
+        const some = piece.subarray(at, at + PART_BYTES - filled);
+        part.set(some, filled);
+        filled += some.length;
+        at += some.length;
+      }
+    }
+    if (Parts.length === 0) await this.s3.putObject({ ...place, Body: part.subarray(0, filled) });
+    else await this.s3.completeMultipartUpload({ ...place, UploadId: await send(), MultipartUpload: { Parts } });
+    this.begun.delete(place.Key);
+  }
+
+  async read(object: string, from: number, to: number): Promise<AsyncIterable<Uint8Array>> {
+    try {
+      return (await this.s3.getObject({ ...this.placeOf(object), Range: `bytes=${from}-${to - 1}` })).Body as AsyncIterable<Uint8Array>;
+    } catch (error) {
+      throw statusOf(error) === 404 ? new MissingObject(object, error) : error;
     }
   }
-  if (upload === undefined) {
-    await (await s3.putObject(key, part.subarray(0, filled))).body?.cancel();
-    return;
+
+  async remove(object: string): Promise<void> {
+    const place = this.placeOf(object);
+    const limit = { abortSignal: AbortSignal.timeout(REMOVAL_MS) };
+    const wasWhole = await this.deleteVersions(place, limit);
+    const known = this.begun.get(place.Key);
+    for (const UploadId of known !== undefined ? [known] : wasWhole ? [] : await this.listUploads(place, limit)) {
+      await this.s3.abortMultipartUpload({ ...place, UploadId }, limit).catch((error: unknown) => {
+        if (statusOf(error) !== 404) throw error;
+      });
+    }
+    this.begun.delete(place.Key);
   }
-  await send();
-  await s3.completeMultipartUpload(key, upload, sent);
+
+  private async begin(place: Place): Promise<string> {
+    const { UploadId } = await this.s3.createMultipartUpload(place);
+    if (UploadId === undefined) throw new Error("the bucket gave the upload no id");
+    this.begun.set(place.Key, UploadId);
+    return UploadId;
+  }
+
+  /** In a bucket with versioning, a deletion without a version only hides the bytes behind a marker. Returns whether there was an object. */
+  private async deleteVersions(place: Place, limit: Limit): Promise<boolean> {
+    for (let deleted = 0; deleted < VERSIONS_MAX; deleted++) {
+      const newest = await this.newest(place, limit);
+      if (newest === "none") return deleted > 0;
+      if (newest !== "unknown" && newest.version !== NO_VERSION) {
+        await this.s3.deleteObject({ ...place, VersionId: newest.version }, limit);
+        continue;
+      }
+      // This needs no right to delete versions. It also fails if the bucket refuses the key as a whole.
+      const { DeleteMarker, VersionId } = await this.s3.deleteObject(place, limit);
+      if (DeleteMarker === true && newest !== "unknown") await this.s3.deleteObject({ ...place, VersionId: NO_VERSION }, limit);
+      if (DeleteMarker === true) await this.s3.deleteObject({ ...place, VersionId }, limit);
+      if (DeleteMarker !== true || newest === "unknown") return deleted > 0 || newest !== "unknown";
+    }
+    throw new Error(`the bucket still has ${place.Key} after ${VERSIONS_MAX} deletions`);
+  }
+
+  /** The newest version, which may be a marker. S3 does not tell a key without `s3:ListBucket` that an object is missing. */
+  private async newest(place: Place, limit: Limit): Promise<{ readonly version: string } | "none" | "unknown"> {
+    try {
+      return { version: (await this.s3.headObject(place, limit)).VersionId ?? NO_VERSION };
+    } catch (error) {
+      if (!(error instanceof S3ServiceException) || (statusOf(error) !== 403 && statusOf(error) !== 404)) throw error;
+      const { "x-amz-delete-marker": isMarker, "x-amz-version-id": version } = error.$response?.headers ?? {};
+      if (isMarker === "true" && version !== undefined) return { version };
+      return statusOf(error) === 404 ? "none" : "unknown";
+    }
+  }
+
+  /** The uploads of a process that has crashed. If the key may not list them, only a lifecycle rule of the bucket can remove them. */
+  private async listUploads({ Bucket, Key }: Place, limit: Limit): Promise<readonly string[]> {
+    try {
+      const { Uploads = [] } = await this.s3.listMultipartUploads({ Bucket, Prefix: Key }, limit);
+      return Uploads.flatMap((upload) => (upload.Key === Key ? (upload.UploadId ?? []) : []));
+    } catch (error) {
+      if (statusOf(error) === 403) return [];
+      throw error;
+    }
+  }
 }
 
-/** The list is XML as an object, in which one upload is no array. */
-function uploadIdsIn(listed: unknown, key: string): readonly string[] {
-  if (typeof listed !== "object" || listed === null) return [];
-  const { Key, UploadId } = listed as Readonly<Record<string, unknown>>;
-  return Key === key && typeof UploadId === "string" ? [UploadId] : Object.values(listed).flatMap((inner) => uploadIdsIn(inner, key));
+interface Limit {
+  readonly abortSignal: AbortSignal;
 }

@@ -1,7 +1,7 @@
 /** Objects as files of one folder. */
 import { mkdir, open, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ObjectStore } from "./object-store.ts";
+import { MissingObject, type ObjectStore } from "./object-store.ts";
 
 async function syncFolder(folder: string): Promise<void> {
   await using handle = await open(folder, "r");
@@ -18,7 +18,10 @@ export function folderStore(folder: string): ObjectStore {
       await syncFolder(folder);
     },
     async read(object, from, to) {
-      return (await open(join(folder, object), "r")).createReadStream({ start: from, end: to - 1 });
+      const file = await open(join(folder, object), "r").catch((error: NodeJS.ErrnoException) => {
+        throw error.code === "ENOENT" ? new MissingObject(object, error) : error;
+      });
+      return file.createReadStream({ start: from, end: to - 1 });
     },
     remove: (object) => rm(join(folder, object), { force: true }),
   };

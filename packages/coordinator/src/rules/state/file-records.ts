@@ -17,7 +17,14 @@ export interface UploadRecord {
   readonly until: number;
 }
 
-/** An object that the store must remove, or a file that a conversation has. */
+/** An object that the store must remove. */
+export interface GarbageRecord {
+  readonly at: number;
+  /** The file whose bytes it has, if it is whole. From level 4 on. */
+  readonly file?: string;
+}
+
+/** A file that a conversation has. */
 export interface FileMark {
   readonly at: number;
 }
@@ -27,4 +34,4 @@ export interface StoredRecord {
   readonly storedBytes: number;
 }
 
-export type FileRecords = FileRecord | UploadRecord | FileMark | StoredRecord;
+export type FileRecords = FileRecord | UploadRecord | GarbageRecord | FileMark | StoredRecord;

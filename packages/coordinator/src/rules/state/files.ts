@@ -71,7 +71,7 @@ export function expireUpload(app: Application, object: string): void {
   if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
 }
 
-export function addFile(app: Application, { object, file, made }: AddFile): CommandResult {
+export function addFile(app: Application, { object, file, made, replaces }: AddFile): CommandResult {
   const { tx } = app;
   const known = fileOf(tx, file.id);
   if (tx.get(keys.upload(object)) === undefined)
@@ -82,10 +82,10 @@ export function addFile(app: Application, { object, file, made }: AddFile): Comm
     (made && makerRefusal(tx, maker, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
-  // The new object replaces the old one, which the store may have lost.
+  const isKept = known !== undefined && known.object !== replaces;
   if (known === undefined) count(app, spaceOf(file.id), file.bytes);
-  else tx.put(keys.garbage(known.object), { at: app.at });
-  const record: FileRecord = { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
+  else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
+  const record: FileRecord = isKept ? known : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   unlistExpiry(app, "file", file.id, record.until);
   listExpiry(app, "file", file.id, until);
@@ -172,6 +172,6 @@ function keepIfUsed(app: Application, id: string, file: FileRecord): void {
     return;
   }
   app.tx.remove(keys.file(id));
-  app.tx.put(keys.garbage(file.object), { at: app.at });
+  app.tx.put(keys.garbage(file.object), { at: app.at, file: id });
   count(app, spaceOf(id), -file.bytes);
 }

@@ -4,8 +4,8 @@
  * waits while it is applied.
  */
 
-import { type Body, spaceOf, type TranscriptEvent } from "@triad/protocol";
-import type { Application } from "./application.ts";
+import { type Body, type CommandResult, limits, spaceOf, type TranscriptEvent } from "@triad/protocol";
+import { type Application, ok } from "./application.ts";
 import { voidOthers } from "./assignment.ts";
 import { sweepExpiries } from "./expiries.ts";
 import { expireFile, expireUpload, releaseFiles } from "./files.ts";
@@ -13,7 +13,7 @@ import { removeJournals } from "./journal.ts";
 import { type DueKind, keys } from "./keys.ts";
 import { forgetRequests } from "./known-requests.ts";
 import { forgetTold } from "./outbox.ts";
-import type { ConversationRecord, DueRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
+import type { ConversationRecord, DueRecord, MetaRecord, PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import type { OutcomeRecord } from "./score-records.ts";
 import { dropStaged, isStagedDue } from "./staging.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -51,14 +51,26 @@ export function scheduleKeyRemoval({ tx }: Application, key: string, at: number)
   tx.put(keys.meta, { ...meta, oldestKey: meta.oldestKey === null || at < meta.oldestKey ? at : meta.oldestKey });
 }
 
+export function pauseRetention({ tx, at }: Application): CommandResult {
+  tx.put(keys.meta, { ...tx.meta(), pausedUntil: at + limits.RETENTION_PAUSE_MS });
+  return ok;
+}
+
+const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < pausedUntil;
+
+/** Tasks that ended up to this time are due. Those that were deleted on request have the time 0 (forget.ts). */
+function lastEndDue(tx: StateReader, at: number): number {
+  return isPaused(tx.meta(), at) ? 0 : Math.max(0, at - tx.config().retentionMs);
+}
+
 /** Whether a command at log time `at` would remove something, so that a Tick is worth an entry. */
 export function anythingDue(app: { readonly tx: StateReader }, at: number): boolean {
   const meta = app.tx.meta();
   const config = app.tx.config();
   return (
-    (meta.oldestTask !== null && meta.oldestTask + config.retentionMs <= at) ||
+    (meta.oldestTask !== null && meta.oldestTask <= lastEndDue(app.tx, at)) ||
     (meta.oldestKey !== null && meta.oldestKey + config.keyTtlMs <= at) ||
-    (meta.nextExpiry !== undefined && meta.nextExpiry <= at) ||
+    (meta.nextExpiry !== undefined && meta.nextExpiry <= at && !isPaused(meta, at)) ||
     isStagedDue(meta, at) ||
     isVersionDue(meta.emptyVersion, at)
   );
@@ -69,20 +81,21 @@ export function removeDue(app: Application, budget: number): void {
   if (!anythingDue(app, app.at)) return;
   if (isStagedDue(app.tx.meta(), app.at)) dropStaged(app);
   const config = app.tx.config();
-  const removedKeys = sweep(app, "key", config.keyTtlMs, budget, (key) => app.tx.remove(keys.idempotency(key)));
+  const removedKeys = sweep(app, "key", app.at - config.keyTtlMs, budget, (key) => app.tx.remove(keys.idempotency(key)));
   // Skipped when the leader only rehearses a command. The last task also removes its conversation, which may take seconds. A leader that did this
   // before each append would be deposed every time, and so would its successor.
-  if (!app.rehearsal) sweep(app, "task", config.retentionMs, budget - removedKeys, (id) => removeTask(app, id));
-  if (!app.rehearsal) sweepExpiries(app, budget, { upload: expireUpload, file: expireFile, user: expireUser });
+  if (!app.rehearsal) sweep(app, "task", lastEndDue(app.tx, app.at), budget - removedKeys, (id) => removeTask(app, id));
+  if (!app.rehearsal && !isPaused(app.tx.meta(), app.at))
+    sweepExpiries(app, budget, { upload: expireUpload, file: expireFile, user: expireUser });
 }
 
-function sweep(app: Application, kind: DueKind, keepMs: number, budget: number, remove: (id: string) => void): number {
+function sweep(app: Application, kind: DueKind, upTo: number, budget: number, remove: (id: string) => void): number {
   let removed = 0;
   let oldest: number | null = null;
   // One more than the budget, because the first remaining record tells when the next removal is due.
   for (const [key, record] of app.tx.first(keys.dues(kind), budget + 1)) {
     const due = record as DueRecord;
-    if (removed >= budget || due.at + keepMs > app.at) {
+    if (removed >= budget || due.at > upTo) {
       oldest = due.at;
       break;
     }

@@ -4,12 +4,14 @@
  */
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { TriadError } from "@triad/protocol";
+import { limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
+import { z } from "zod";
 import type { LiveBackup } from "../../../backup/live-backup.ts";
 import type { CommandApi } from "../../requests/commands.ts";
-import { errorAnswers, textAnswer } from "../error-schema.ts";
+import { BODY_ERRORS, errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
 import type { HeldRequests } from "../held-requests.ts";
+import { emptyBodySchema } from "../shapes/requests.ts";
 
 /** If a reader reads nothing for this long, the backup is aborted, because its copy of the state takes up disk space here. */
 const STALLED_MS = 120_000;
@@ -17,9 +19,26 @@ const STALLED_MS = 120_000;
 export function registerBackupRoutes(
   server: FastifyInstance,
   backup: Pick<LiveBackup, "open"> | undefined,
-  commands: Pick<CommandApi, "noteBackup">,
+  commands: Pick<CommandApi, "noteBackup" | "pauseRetention">,
   held: HeldRequests,
 ): void {
+  server.post("/v1/backup/pause-retention", {
+    config: { right: "operate" },
+    schema: {
+      tags: ["operations"],
+      operationId: "pauseRetention",
+      summary: "Let retention remove nothing for two minutes. Repeat it while you copy the files of a backup. Deletions on request go on.",
+      body: emptyBodySchema,
+      response: {
+        200: jsonAnswer("Retention is paused.", z.object({ pausedMs: z.number().int() })),
+        ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
+      },
+    },
+    handler: async () => {
+      await commands.pauseRetention();
+      return { pausedMs: limits.RETENTION_PAUSE_MS };
+    },
+  });
   server.get("/v1/backup", {
     config: { right: "operate" },
     // A HEAD would copy the state and send nothing.

@@ -58,8 +58,9 @@ export function registerConversationRoutes(
     },
     handler: async ({ params: { id }, caller }) => {
       if (!isId(id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
-      await commands.forget(id, caller.who);
-      await files?.sweep();
+      const forget = (): Promise<void> => commands.forget(id, caller.who);
+      await reads.current();
+      await (files === undefined ? forget() : files.garbage.after(id, forget));
       return { conversation: id };
     },
   });

@@ -11,7 +11,7 @@ import { fileView } from "../shapes/files.ts";
 import { idParamsSchema } from "../shapes/requests.ts";
 import { allowSlowBody } from "../slow-bodies.ts";
 
-export type FileApi = Pick<FileKeeper, "add" | "read" | "sweep">;
+export type FileApi = Pick<FileKeeper, "add" | "read" | "garbage">;
 
 const tags = ["files"];
 const ERRORS = ["TRIAD_FILE_UNAVAILABLE", "TRIAD_NOT_AVAILABLE"] as const;

@@ -1,0 +1,116 @@
+/**
+ * Copies the files that a backup names, from a cluster to a folder and from there to a store. The folder has the form of a store, so it can serve as one.
+ *
+ * - B1: Each copy is checked against the file's id, which is its SHA-256. A damaged file counts as missing.
+ * - B2: An object never changes. One that the target has already is not copied again, so many backups can share a folder.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, rmSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
+import { nameIn } from "@triad/protocol";
+import { readRecords } from "../log/disk/state-store.ts";
+import { folderStore } from "../log/files/folder-store.ts";
+import { namedStore } from "../log/files/named-store.ts";
+import { MissingObject, type ObjectStore } from "../log/files/object-store.ts";
+import type { FileRecord } from "../rules/state/file-records.ts";
+import { keys } from "../rules/state/keys.ts";
+import { readBackup } from "./backup-reader.ts";
+import { withFile } from "./with-file.ts";
+
+const AT_ONCE = 8;
+
+export interface NamedFile extends Pick<FileRecord, "object" | "bytes"> {
+  readonly id: string;
+}
+
+/** Returns undefined if it lacks the file. */
+export type FileSource = (file: NamedFile) => Promise<AsyncIterable<Uint8Array> | undefined>;
+
+export interface CopiedFiles {
+  readonly files: number;
+  readonly missingFiles: number;
+}
+
+class Damaged extends Error {}
+
+/** The files of a state that is not open. */
+export function filesIn(folder: string): readonly NamedFile[] {
+  return Array.from(readRecords(folder, keys.files), ([key, record]) => {
+    const { object, bytes } = record as FileRecord;
+    return { id: key.slice(keys.files.length), object, bytes };
+  });
+}
+
+/** Unpacks the backup's state beside it for a moment. */
+export async function filesOfBackup(file: string): Promise<readonly NamedFile[]> {
+  const work = `${file}.work`;
+  mkdirSync(work, { recursive: true, mode: 0o700 });
+  try {
+    await withFile(`${work}/data.mdb`, "w", (state) =>
+      readBackup(file, { take: async (part, piece) => (part === "state" ? state.writeFile(piece) : undefined) }),
+    );
+    return filesIn(work);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** The store that TRIAD_FILES names, or else this folder. @throws TriadError TRIAD_CONFIG_INVALID */
+export async function storeOf(env: Readonly<Record<string, string | undefined>>, folder: string): Promise<ObjectStore> {
+  return (await namedStore(env)) ?? folderStore(folder);
+}
+
+export const sourceOf =
+  (store: ObjectStore, from: (file: NamedFile) => number = () => 0): FileSource =>
+  (file) =>
+    store.read(file.object, from(file), file.bytes).catch((error: unknown) => {
+      if (error instanceof MissingObject) return undefined;
+      throw error;
+    });
+
+/** Without a source, it only counts what the target lacks. */
+export async function copyFiles(files: readonly NamedFile[], source: FileSource | undefined, target: ObjectStore): Promise<CopiedFiles> {
+  const left = [...files];
+  let missingFiles = 0;
+  const lane = async (): Promise<void> => {
+    for (let file = left.pop(); file !== undefined; file = left.pop()) if (!(await copy(file, source, target))) missingFiles++;
+  };
+  const stop = (error: unknown): never => {
+    left.length = 0;
+    throw error;
+  };
+  for (const one of await Promise.allSettled(Array.from({ length: AT_ONCE }, () => lane().catch(stop))))
+    if (one.status === "rejected") throw one.reason;
+  return { files: files.length, missingFiles };
+}
+
+/** Returns whether the target has the file afterwards. */
+async function copy(file: NamedFile, source: FileSource | undefined, target: ObjectStore): Promise<boolean> {
+  // Follows B2. An interrupted copy lacks its last byte.
+  const end = await sourceOf(target, ({ bytes }) => bytes - 1)(file);
+  if (end !== undefined && (await buffer(end)).length > 0) return true;
+  const bytes = await source?.(file);
+  if (bytes === undefined) return false;
+  if (end !== undefined) await target.remove(file.object);
+  try {
+    await target.put(file.object, checked(bytes, file));
+    return true;
+  } catch (error) {
+    await target.remove(file.object);
+    if (error instanceof Damaged) return false;
+    throw error;
+  }
+}
+
+/** Follows B1. The last piece comes only after the check, so a damaged copy never has its whole length. */
+async function* checked(pieces: AsyncIterable<Uint8Array>, { id, bytes }: NamedFile): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256");
+  let left = bytes;
+  for await (const piece of pieces) {
+    hash.update(piece);
+    left -= piece.length;
+    if (left <= 0 && hash.copy().digest("hex") !== nameIn(id)) throw new Damaged();
+    yield piece;
+  }
+  if (left > 0) throw new Damaged();
+}
