@@ -66,8 +66,9 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
   await session.ports.reads.current();
   // The users of one key may count alike too. A message that came before feature level 4 is known without its user.
   const { state, level } = session.ports;
-  const isPlain = user === undefined || sharesChatLists(level()) || tasksOf(state, digestOf()).at(-1)?.user === user;
-  const person = isPlain ? [] : [user];
+  const isEarlier = (name: string): boolean =>
+    state.request(digestOf(name)) === undefined && tasksOf(state, digestOf()).at(-1)?.user === name;
+  const person = user === undefined || sharesChatLists(level()) || isEarlier(user) ? [] : [user];
   const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
   const facts = Object.keys(given).length === 0 ? {} : { metadata: given };
   const observations = observed(referenced(session, message), utf8Length(order.input) + utf8Length(JSON.stringify(facts)));
@@ -80,7 +81,8 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
           ...(observations.length === 0 ? {} : { observations }),
         };
   const whole = { ...order, ...more, ...(user === undefined ? {} : { user }), idempotencyKey: key };
-  return { task: await session.open(whole, { digest, chat: digest, repeats: true }), waits };
+  // A repetition that leaves the user out finds the task too.
+  return { task: await session.open(whole, { digest, chat: digestOf(), repeats: true }), waits };
 }
 
 function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
