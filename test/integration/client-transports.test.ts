@@ -110,14 +110,8 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
   });
 
   it("keeps the first live events for a caller that submits with follow, and only then", async () => {
-    const said = async (follow: boolean, triesLeft = 4): Promise<string> => {
-      const startedAtMs = performance.now();
-      const text = await readAfterItSpoke(client, follow);
-      // The events are kept only for a short time, so a try that took longer shows nothing.
-      return performance.now() - startedAtMs < limits.LIVE_EVENTS_MS || triesLeft === 0 ? text : said(follow, triesLeft - 1);
-    };
-    expect(await said(true)).toMatch(/^started:(?:left|right) speaks$/);
-    expect(await said(false)).toBe("");
+    expect(await readAfterItSpoke(client, true)).toMatch(/^started:(?:left|right) speaks$/);
+    expect(await readAfterItSpoke(client, false)).toBe("");
   });
 
   it("throws errors with the code, status and details of the API", async () => {

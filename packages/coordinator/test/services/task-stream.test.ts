@@ -66,3 +66,14 @@ test("the events of a retried task go on after its old failure", async () => {
   expect(await eventsAfter(0, FENCE - 1, retried)).toEqual(retried);
   expect(await eventsAfter(3, FENCE - 1, retried)).toEqual(retried.slice(3));
 });
+
+test("if nobody takes the early events of a thousand tasks, the oldest task makes room for a new one", () => {
+  const listening = new Set<string>();
+  const onLiveEvents = (task: string): (() => void) => {
+    listening.add(task);
+    return () => listening.delete(task);
+  };
+  const early = new EarlyEvents(new SingleCoordinator().clock, { onLiveEvents } as unknown as Messenger);
+  for (let n = 0; n <= 1_000; n++) early.keep(`t-${n}`);
+  expect([listening.size, listening.has("t-0"), listening.has("t-1000")]).toEqual([1_000, false, true]);
+});

@@ -6,8 +6,10 @@
 import { type LiveEvent, limits } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 
-/** Further tasks get no early events. */
+/** For a further task, the oldest one loses its events. */
 const TASKS_MAX = 1_000;
+/** A listener comes within milliseconds, unless it or this coordinator stalls. */
+const KEPT_MS = 30_000;
 
 interface Kept {
   readonly events: LiveEvent[];
@@ -24,14 +26,16 @@ export class EarlyEvents {
     this.messenger = messenger;
   }
 
-  /** Keeps the task's live events for LIVE_EVENTS_MS. Must be called before the task is proposed, so before its first step can begin. */
+  /** Keeps the task's live events for KEPT_MS. Must be called before the task is proposed, so before its first step can begin. */
   keep(task: string): void {
-    if (this.kept.size >= TASKS_MAX) return;
+    if (this.kept.has(task)) return;
+    const [oldest] = this.kept.keys();
+    if (oldest !== undefined && this.kept.size >= TASKS_MAX) this.take(oldest);
     const events: LiveEvent[] = [];
     const unsubscribe = this.messenger.onLiveEvents(task, (event) => {
       if (event.from === undefined && events.length < limits.LIVE_EVENTS_MAX) events.push(event);
     });
-    const cancel = this.clock.schedule(limits.LIVE_EVENTS_MS, () => this.take(task));
+    const cancel = this.clock.schedule(KEPT_MS, () => this.take(task));
     this.kept.set(task, {
       events,
       leave: () => {
