@@ -26,10 +26,12 @@ export async function tellStory(folder: string, named: ModelChoice | undefined, 
   // Recorded answers belong to other conversations.
   const model = named?.declared.startsWith("replay:") === true ? undefined : named;
   const bank = join(folder, "bank.txt");
-  writeFileSync(bank, "");
+  const stuck = join(folder, "stuck");
+  for (const file of [bank, stuck]) writeFileSync(file, "");
   let isRight: boolean;
   {
-    await using stage = await openStage(folder, { TRIAD_SHOP_BANK: bank, TRIAD_SHOP_MODEL: model?.declared ?? "" }, keep);
+    const env = { TRIAD_SHOP_BANK: bank, TRIAD_SHOP_STUCK: stuck, TRIAD_SHOP_MODEL: model?.declared ?? "" };
+    await using stage = await openStage(folder, env, keep);
     print(`\n${styleText("bold", "One conversation with a shop's agents")} (teams/shop/team.ts)`);
     print(model === undefined ? "The model is simulated. For a real one, add --model openai:NAME." : `The model is ${model.label}.`);
     print(
@@ -40,6 +42,7 @@ export async function tellStory(folder: string, named: ModelChoice | undefined, 
       tell("customer", `"${COMPLAINT}"`);
       isRight = conclude(await follow(await client.submit({ input: COMPLAINT }, { follow: true }), client, stage), bank);
     } finally {
+      rmSync(stuck, { force: true });
       await client.close();
     }
   }

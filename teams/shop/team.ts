@@ -1,10 +1,12 @@
 /** The team of the story that `scripts/demo` tells. It has no entry agent, so the router chooses the first one. */
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync, rmSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { wrapLanguageModel } from "ai";
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
 import { simulatedModel } from "../../packages/cli/template/simulated-model.ts";
 
-/** Slow enough to kill a worker in the middle of an answer. */
+/** Slow enough to watch an answer come. */
 const WORD_MS = 200;
 const inputSchema = z.object({ order: z.number() });
 
@@ -28,9 +30,33 @@ const refund = defineTool({
   },
 });
 
+/**
+ * The story kills a worker in the middle of the answer, and must not be too late for that. While the file TRIAD_SHOP_STUCK exists, the first answer after a
+ * payment removes it, and then repeats its first word until its process ends.
+ */
+const simulated = wrapLanguageModel({
+  model: simulatedModel(WORD_MS),
+  middleware: {
+    specificationVersion: "v4",
+    async wrapStream({ doStream, params }) {
+      const { stream, ...rest } = await doStream();
+      const stuck = process.env["TRIAD_SHOP_STUCK"];
+      const repeating = new TransformStream({
+        async transform(part, controller) {
+          const isStuck = part.type === "text-delta" && part.delta === "We" && stuck !== undefined && existsSync(stuck);
+          if (isStuck) rmSync(stuck);
+          do controller.enqueue(part);
+          while (isStuck && (await pause(WORD_MS, true, { signal: params.abortSignal })));
+        },
+      });
+      return { ...rest, stream: stream.pipeThrough(repeating) };
+    },
+  },
+});
+
 export default defineTeam({
   name: "shop",
-  model: process.env["TRIAD_SHOP_MODEL"] || simulatedModel(WORD_MS),
+  model: process.env["TRIAD_SHOP_MODEL"] || simulated,
   agents: [
     defineAgent({
       name: "orders",

@@ -2,11 +2,12 @@
  * Tests damage to a synced store: a flipped bit in the last batch of the log, and damaged pages of the state. The coordinator must refuse to start with one line
  * and a code, even if native code crashes. The others go on, and restoring the bytes brings it back.
  */
-import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, cpSync, mkdtempSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { TriadError } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
-import { SEAL_MS } from "../../packages/coordinator/src/log/disk/wal.ts";
+import { readLog } from "../../packages/coordinator/src/log/disk/wal-reader.ts";
 
 const PAGE_BYTES = 4_096;
 const NEEDLE = "needle-in-the-last-batch";
@@ -43,13 +44,12 @@ export function damageSuite(shared: () => TestCluster): void {
     expect((await cluster.outcome(task)).status).toBe("completed");
   }
 
-  /** Waits until a coordinator's log contains everything, followed by a seal. */
+  /** Waits until a coordinator's log contains everything. */
   async function idle(): Promise<void> {
     await eventually("all have applied the same", async () => {
       const { coordinators } = await cluster.view();
       return new Set(coordinators.map(({ appliedIndex }) => appliedIndex)).size === 1;
     });
-    await new Promise((resolve) => setTimeout(resolve, 5 * SEAL_MS));
   }
 
   async function follower(): Promise<{ readonly id: string; readonly pid: number }> {
@@ -73,6 +73,22 @@ export function damageSuite(shared: () => TestCluster): void {
     throw new Error(`the log of ${id} has no needle`);
   }
 
+  /** Whether a later batch, such as a seal, proves that this byte was synced. Until then, damage to it counts as an unfinished write. */
+  function isSealed(path: string, at: number): boolean {
+    const copy = mkdtempSync(join(cluster.folder, "log-"));
+    cpSync(dirname(path), copy, { recursive: true });
+    change(join(copy, basename(path)), (bytes) => {
+      bytes[at]! ^= 0x10;
+    });
+    try {
+      readLog(copy);
+      return false;
+    } catch (error) {
+      if (error instanceof TriadError && error.code === "TRIAD_STORE_CORRUPT") return true;
+      throw error;
+    }
+  }
+
   describe("a coordinator with damage", () => {
     it("in a synced batch of its log refuses to start, the others continue, and it starts when the bit is restored", async () => {
       // The last entry of a conversation is its last step, whose output equals its input here.
@@ -80,6 +96,7 @@ export function damageSuite(shared: () => TestCluster): void {
       await idle();
       const { id, pid } = await follower();
       const { path, at } = lastPlace(id);
+      await eventually("the batch is sealed", () => isSealed(path, at));
       change(path, (bytes) => {
         bytes[at]! ^= 0x10;
       });
@@ -123,6 +140,8 @@ export function damageSuite(shared: () => TestCluster): void {
       for (let n = 0; n < 8; n++) await work("x".repeat(2_000));
       await idle();
       const { id, pid } = await follower();
+      // It must not write sound pages over the damaged ones.
+      process.kill(pid, "SIGSTOP");
       change(join(cluster.dataDir, id, "state", "data.mdb"), (bytes) => {
         for (let page = 2 * PAGE_BYTES; page < bytes.length; page += PAGE_BYTES) for (let at = 8; at < 40; at++) bytes[page + at]! ^= 0x5a;
       });

@@ -108,10 +108,17 @@ const questionOf = (page: Page, customer: number): Locator => page.getByRole("gr
 
 async function open(desk: Desk, look = WIDE, hash = "#/") {
   const watched = await openPage(browser, `${await desk.url()}/${hash}`, look);
+  // After 3 s without an overview, a warning would move the questions. So the page's clock stands still, and a stall does not count.
+  const clock = await watched.page.evaluateHandle(() => {
+    const { now } = Date;
+    const at = now();
+    Date.now = () => at;
+    return { now };
+  });
   await watched.page.getByText("live, from c1").waitFor();
   desk.tell();
   await questionOf(watched.page, 1).waitFor();
-  return watched;
+  return Object.assign(watched, { startClock: () => clock.evaluate((real) => void Object.assign(Date, real)) });
 }
 
 /** Puts the mouse on a button, when the page stands still. */
@@ -288,18 +295,11 @@ describe("the page without a connection", () => {
     const desk = new Desk(1);
     await using one = await open(desk);
     const { page } = one;
-    // The page gives up 3 s after the last overview. So its clock stands still until the test has seen what it says before.
-    const clock = await page.evaluateHandle(() => {
-      const { now } = Date;
-      const at = now();
-      Date.now = () => at;
-      return { now };
-    });
     await page.getByRole("heading", { name: "Healthy" }).waitFor();
     await expect.poll(() => page.title()).toBe("(1) Overview · Triad");
     await desk[Symbol.asyncDispose]();
     await page.getByRole("heading", { name: "Reconnecting" }).waitFor();
-    await clock.evaluate((real) => void Object.assign(Date, real));
+    await one.startClock();
     await page.getByRole("heading", { name: "Not reachable" }).waitFor();
     expect(await page.getByText("Healthy").count()).toBe(0);
     await expect.poll(() => page.title()).toBe("(1) Not reachable · Overview · Triad");

@@ -2,6 +2,7 @@
 import type { TaskView } from "@triad/client";
 import type { TimelineView } from "@triad/protocol";
 import { runCli } from "@triad/testkit";
+import type { Request } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { House, TOKEN } from "./protocols/house.ts";
 import { keepScreenshot, openPage, startBrowser, violations, WIDE } from "./support/page-browser.ts";
@@ -80,8 +81,10 @@ describe("rounds and refusals", () => {
     expect(await violations(page)).toEqual([]);
     await keepScreenshot(page, "round", WIDE);
 
-    const checks: string[] = [];
-    page.on("request", (request) => void (request.url().includes(`${long.conversation}?verify=true`) && checks.push(request.url())));
+    const checks = new Set<Request>();
+    page.on("request", (request) => void (request.url().includes(`${long.conversation}?verify=true`) && checks.add(request)));
+    // The page repeats a request that a stall has made fail.
+    page.on("requestfailed", (request) => void checks.delete(request));
     await page.goto(`${house.url}/#/conversations/${long.conversation}`);
     await page.getByText(`chain verified, ${last + 2} events`).waitFor();
     await page.getByLabel(`Steps 1–${last}, counter, finish`).waitFor();
@@ -93,7 +96,7 @@ describe("rounds and refusals", () => {
     await page.getByRole("button", { name: "First" }).click();
     await page.getByRole("link", { name: "round, step 1", exact: true }).waitFor();
     // A check reads all events, so another page of the transcript causes none.
-    expect(checks).toHaveLength(1);
+    expect(checks.size).toBe(1);
 
     await page.goto(`${house.url}/#/tasks`);
     await page.getByText("only refused").click();

@@ -1,6 +1,8 @@
 /** After an undo, each call is undone, or was never made, or a person is asked about it by name. And the conversation does not claim what was undone. */
+
 import { describe, expect, test } from "vitest";
 import type { AgentConfig, EffectOptions, Turn } from "../../packages/agent-worker/src/index.ts";
+import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
@@ -94,6 +96,7 @@ test("a step with all 256 effects is undone, retried and undone again", async ()
 });
 
 test("each undo has the time limit for itself, and a person is asked about one that hangs", async () => {
+  using _time = virtualTime();
   const held = new Set(["a", "b", "c", "stuck"]);
   const cluster = await ran(
     async (turn) => {
@@ -107,6 +110,7 @@ test("each undo has the time limit for itself, and a person is asked about one t
 });
 
 test("an undo waits for code that takes a while to reach its calls", async () => {
+  using _time = virtualTime();
   const held = new Set<string>();
   const cluster = await ran(async (turn) => {
     await pause(200);

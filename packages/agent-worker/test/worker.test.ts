@@ -101,8 +101,8 @@ describe("a registered worker", () => {
       [2, "delta", "b"],
       [3, "delta", "c"],
     ]);
-    await until(() => s.coordinator.heartbeats.at(-1)?.echoNo === 2, "echo");
-    expect(s.coordinator.heartbeats.at(-1)).toMatchObject({ echoTerm: 1, fences: [] });
+    // A heartbeat names a step until the worker has the reply to its result.
+    await expect.poll(() => s.coordinator.heartbeats.at(-1)).toMatchObject({ echoNo: 2, echoTerm: 1, fences: [] });
   });
 
   test("immediately reports a dispatch that continues one which no thread has", async () => {
@@ -150,7 +150,7 @@ describe("a registered worker", () => {
     s.coordinator.send("w1", { kind: "dispatch", ...header(s.coordinator), items: [itemOf(3, "waits", "60000")] });
     await until(() => s.coordinator.live.some((event) => event.fence === 3), "start");
     s.coordinator.send("w1", { kind: "abort", ...header(s.coordinator), fences: [3] });
-    await until(() => s.coordinator.heartbeats.at(-1)?.fences.length === 0, "the end");
+    await expect.poll(() => s.coordinator.heartbeats.at(-1)).toMatchObject({ echoNo: 3, fences: [] });
     expect([...s.coordinator.of("StepFinished"), ...s.coordinator.of("StepFailed")]).toEqual([]);
   });
 

@@ -2,17 +2,18 @@
  * Tests coordinators that join and leave under load: one with an emptied folder is replaced, a leader too, and the cluster grows and shrinks. A process that
  * dies during a change must not affect the result. Logs are kept very small, so that a new coordinator gets a snapshot.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually, isAlive, strike, type TestCluster } from "@triad/testkit";
+import { readState } from "@triad/cli";
+import { eventually, strike, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { underLoad } from "../support/load.ts";
 import { scrape } from "../support/prometheus.ts";
 
-export function changesSuite(shared: () => TestCluster): void {
+/** @param learnerFolder see held-learner.ts */
+export function changesSuite(shared: () => TestCluster, learnerFolder: string): void {
   const CHANGE_MS = 120_000;
   const TEST_MS = 300_000;
-  const TRIES_MAX = 5;
   let cluster: TestCluster;
 
   beforeAll(() => {
@@ -25,7 +26,6 @@ export function changesSuite(shared: () => TestCluster): void {
       readonly id: string;
       readonly raftId: number;
       readonly role: string;
-      readonly live: boolean;
       readonly http: string;
     }[];
   }
@@ -57,49 +57,21 @@ export function changesSuite(shared: () => TestCluster): void {
     return JSON.parse(ran.stdout) as Members;
   }
 
-  /** The coordinator that `pick` names, as soon as there is a learner. Undefined if the change has ended before one was seen. */
-  async function onceSomebodyLearns(change: Promise<unknown>, pick: (found: Members) => string) {
-    let hasEnded = false;
-    void Promise.allSettled([change]).then(() => {
-      hasEnded = true;
-    });
-    const { picked } = await eventually(
-      "somebody learns, or the change ends",
-      async () => {
-        if (hasEnded) return { picked: undefined };
-        const found = await members();
-        if (!found.coordinators.some(({ role }) => role === "learner")) return false;
-        const picked = (await cluster.view()).coordinators.find(({ id }) => id === pick(found));
-        return picked !== undefined && isAlive(picked.pid) && { picked };
-      },
-      { everyMs: 20 },
-    );
-    return picked;
-  }
-
-  /** Kills a learner, and runs `work` before it is restarted. Returns false, without running `work`, if no learner was hit. */
-  async function withDeadLearner(change: Promise<unknown>, work: () => Promise<void>): Promise<boolean> {
-    const learner = await onceSomebodyLearns(change, ({ coordinators }) => coordinators.find(({ role }) => role === "learner")!.id);
-    if (learner === undefined) return false;
-    const { supervisor } = cluster.info.pids;
-    expect(strike(supervisor, "SIGSTOP")).toBe(true);
-    try {
-      expect(strike(learner.pid, "SIGKILL")).toBe(true);
-      // It may have asked for its vote already. The leader grants none to a coordinator that it counts as down.
-      const { role } = await eventually("it votes, or counts as down", async () =>
-        (await members()).coordinators.find(({ id, role, live }) => id === learner.id && (role === "voter" || !live)),
-      );
-      if (role === "learner") await work();
-      return role === "learner";
-    } finally {
-      strike(supervisor, "SIGCONT");
-    }
-  }
-
-  /** A coordinator is a learner only for a moment, so a change is repeated if the kill has missed that moment. Every try must pass its checks. */
-  async function untilHit(change: () => Promise<boolean>): Promise<void> {
-    for (let tries = 0; tries < TRIES_MAX; tries++) if (await change()) return;
-    throw new Error(`none of ${TRIES_MAX} changes was hit while it had a learner`);
+  /** Runs a command that adds a coordinator. That one stays a learner until `meanwhile` has ended, which gets its pid. */
+  async function withLearner(args: readonly string[], meanwhile: (pid: number) => Promise<void>): Promise<Members> {
+    const held = join(learnerFolder, "held");
+    writeFileSync(join(learnerFolder, "wanted"), "");
+    const disturb = async (): Promise<void> => {
+      await eventually("a new coordinator has joined", () => existsSync(held), { withinMs: CHANGE_MS });
+      try {
+        expect((await members()).coordinators.filter(({ role }) => role === "learner")).toHaveLength(1);
+        await meanwhile(Number(readFileSync(held, "utf8")));
+      } finally {
+        rmSync(held);
+      }
+    };
+    const [changed] = await working(() => Promise.all([triad(...args), disturb()]));
+    return changed;
   }
 
   describe("a change of the coordinators under load", () => {
@@ -131,42 +103,41 @@ export function changesSuite(shared: () => TestCluster): void {
 
     it(
       "replaces the leader although the current leader is killed during the change",
-      () =>
-        untilHit(async () => {
-          const { leader } = await members();
-          const [, isHit] = await working(() => {
-            const replacing = triad("coordinators", "replace", leader);
-            const killing = onceSomebodyLearns(replacing, (found) => found.leader).then(
-              (one) => one !== undefined && strike(one.pid, "SIGKILL"),
-            );
-            return Promise.all([replacing, killing]);
-          });
-          expect(await ids()).not.toContain(leader);
-          await cluster.steady();
-          return isHit;
-        }),
+      async () => {
+        const { leader } = await members();
+        await withLearner(["coordinators", "replace", leader], async () => {
+          const { leader: current } = await members();
+          const { children = [] } = readState(join(cluster.dataDir, "run", "state.json")) ?? {};
+          const pid = children.find(({ name }) => name === current)?.process?.pid;
+          expect(pid !== undefined && strike(pid, "SIGKILL")).toBe(true);
+        });
+        expect(await ids()).not.toContain(leader);
+        await cluster.steady();
+      },
       TEST_MS,
     );
 
     it(
       "grows to five and shrinks to three although a learner is killed, and refuses a second change meanwhile",
-      () =>
-        untilHit(async () => {
-          const before = await ids();
-          const [scaled, isHit] = await working(() => {
-            const scaling = triad("scale", "coordinators", "5");
-            const refusing = withDeadLearner(scaling, async () => {
-              const refused = await cluster.ask("DELETE", `/v1/coordinators/${before[0]}`);
-              expect(refused.json).toMatchObject({ error: { code: "TRIAD_MEMBERS_CHANGING" } });
-            });
-            return Promise.all([scaling, refusing]);
-          });
-          expect(scaled.coordinators.filter(({ role }) => role === "voter")).toHaveLength(5);
-          await cluster.steady();
-          await working(() => triad("scale", "coordinators", "3"));
-          expect(await ids()).toHaveLength(3);
-          return isHit;
-        }),
+      async () => {
+        const before = await ids();
+        const scaled = await withLearner(["scale", "coordinators", "5"], async (learner) => {
+          // Otherwise the supervisor would start the learner again, and it would get its vote.
+          const { supervisor } = cluster.info.pids;
+          expect(strike(supervisor, "SIGSTOP")).toBe(true);
+          try {
+            expect(strike(learner, "SIGKILL")).toBe(true);
+            const refused = await cluster.ask("DELETE", `/v1/coordinators/${before[0]}`);
+            expect(refused.json).toMatchObject({ error: { code: "TRIAD_MEMBERS_CHANGING" } });
+          } finally {
+            strike(supervisor, "SIGCONT");
+          }
+        });
+        expect(scaled.coordinators.filter(({ role }) => role === "voter")).toHaveLength(5);
+        await cluster.steady();
+        await working(() => triad("scale", "coordinators", "3"));
+        expect(await ids()).toHaveLength(3);
+      },
       TEST_MS,
     );
 

@@ -195,30 +195,35 @@ export function subjectsSuite(shared: () => TestCluster): void {
       await eventually("it is logged", () => orders.log("c3").includes(subjects.raftAll("c3")));
     });
 
-    /** Sends changed and misdirected frames of Raft, and checks that they are dropped. Returns by how much the term grew meanwhile. */
-    async function termsDuringBadFrames(): Promise<number> {
-      const view = await cluster.steady();
-      const [first, second] = view.coordinators.filter(({ id }) => id !== view.leader);
-      let frame: Uint8Array | undefined;
-      const stop = nats.subscribe(subjects.raftAll(first?.id ?? ""), ({ data }) => {
-        frame ??= data;
-      });
-      await eventually("a frame of the leader's", () => frame !== undefined);
-      stop();
-      const whole = frame ?? new Uint8Array(0);
-      const changed = Array.from({ length: whole.length }, (_, at) => whole.map((byte, i) => (i === at ? byte ^ 0x40 : byte)));
-      await drops([first?.http ?? ""], changed.length, () => {
-        for (const bytes of changed) nats.publish(subjects.raft(first?.id ?? "", "control"), bytes);
-      });
-      await drops([second?.http ?? ""], 1, () => nats.publish(subjects.raft(second?.id ?? "", "control"), whole));
-      return (await cluster.steady()).term - view.term;
-    }
-
     it("of Raft, changed on the way or for another coordinator, is dropped and starts no election", async () => {
-      // A leader that stalls causes an election too, so one try can see a new term. If the frames caused it, every try would.
-      const grown: number[] = [];
-      while (grown.length < 3 && !grown.includes(0)) grown.push(await termsDuringBadFrames());
-      expect(grown).toContain(0);
+      const view = await cluster.steady();
+      const [follower, other] = view.coordinators.filter(({ id }) => id !== view.leader);
+      if (follower === undefined || other === undefined) throw new Error("the cluster has no two followers");
+      const frameFor = async (id: string): Promise<Uint8Array> => {
+        const frames: Uint8Array[] = [];
+        const stop = nats.subscribe(subjects.raftAll(id), ({ data }) => void frames.push(data));
+        return eventually(`a frame for ${id}`, () => frames[0]).finally(stop);
+      };
+      const [whole, misdirected] = await Promise.all([frameFor(follower.id), frameFor(other.id)]);
+      const changed = Array.from({ length: whole.length }, (_, at) => whole.map((byte, i) => (i === at ? byte ^ 0x40 : byte)));
+      const send = (frames: readonly Uint8Array[]): Promise<void> =>
+        drops([follower.http], frames.length, () => {
+          for (const bytes of frames) nats.publish(subjects.raft(follower.id, "control"), bytes);
+        });
+      const term = async (): Promise<number> => (await scrape(follower.http)).sum("triad_raft_term");
+      // A leader that stalls causes an election too. But a coordinator that is alone gets no pre-votes, so only these frames could raise its term.
+      const paused = view.coordinators.filter(({ id }) => id !== follower.id);
+      for (const { pid } of paused) process.kill(pid, "SIGSTOP");
+      try {
+        // When this one is counted, the coordinator has read all that the others had sent.
+        await send([new Uint8Array(1)]);
+        const before = await term();
+        await send([...changed, misdirected]);
+        expect([before >= view.term, await term()]).toEqual([true, before]);
+      } finally {
+        for (const { pid } of paused) process.kill(pid, "SIGCONT");
+      }
+      await cluster.steady();
     });
 
     it("in a worker's inbox is counted and logged by that worker", async () => {

@@ -29,7 +29,10 @@ beforeAll(async () => {
   bank = createServer(async (request, response) => {
     let body = "";
     for await (const piece of request) body += String(piece);
-    paid.push({ ...(JSON.parse(body) as { order: number; amount: number }), key: String(request.headers["idempotency-key"]) });
+    const key = request.headers["idempotency-key"];
+    if (typeof key !== "string") return void response.writeHead(400).end();
+    // Like a real bank, it pays once for each key. A worker that stalls counts as lost, and its call is made again with the same key.
+    if (!paid.some((earlier) => earlier.key === key)) paid.push({ ...(JSON.parse(body) as { order: number; amount: number }), key });
     response.writeHead(200, { "content-type": "application/json" }).end('{"refund":"r-1"}');
   });
   await new Promise<void>((resolve) => bank.listen(0, "127.0.0.1", resolve));

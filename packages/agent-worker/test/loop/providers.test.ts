@@ -75,7 +75,7 @@ describe("of a list of models, the next is asked", () => {
     ["is silent", silent],
   ])("if the first %s, at its own price", async (_what, fetch) => {
     await using server = await scripted([calling("findTrip"), { text: "Found." }, calling("findTrip")]);
-    const first = { model: openAi(server, fetch).chat("first"), price: price(100), withinMs: 50 };
+    const first = { model: openAi(server, fetch).chat("first"), price: price(100), ...(fetch === silent && { withinMs: 50 }) };
     const chat = testConversation(airline({ model: [first, { model: openAi(server).chat("second"), price: price(1) }] }).team);
     // A call has 11 tokens of input.
     expect((await chat.say("My trip?", { budgetUsd: 12 })).output).toBe("Found.");

@@ -1,10 +1,12 @@
 /** A step's calls over several starts, attempts and edits of the code. No recorded call is repeated, and none gets the record of another. */
+
 import { randomBytes, randomInt } from "node:crypto";
 import { limits, type StoredBody } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import type { Turn } from "../../src/index.ts";
 import { StepStarts } from "../support/step-starts.ts";
+import { virtualTime } from "../support/virtual-time.ts";
 
 /** A quarter of an hour from now. Never with whole seconds: such a time counts as given by a person, and one in a thousand would have them by chance. */
 function inAQuarter(): string {
@@ -30,6 +32,7 @@ function ledger() {
 
 describe("a repeated call", () => {
   test("of parallel branches gets its own result, whichever branch is faster", async () => {
+    using _time = virtualTime();
     const { done } = ledger();
     const starts = new StepStarts(async (turn) => {
       const trip = async (city: string, ms: number) => {
@@ -423,6 +426,7 @@ describe("a failed call", () => {
   });
 
   test("in one branch does not interrupt other branches, and is the only call that is repeated", async () => {
+    using _time = virtualTime();
     const { done } = ledger();
     const starts = new StepStarts(async (turn) => {
       const charge = turn.effect("charge", {}, async () => {
@@ -438,6 +442,7 @@ describe("a failed call", () => {
   });
 
   test("in each of several branches uses only one attempt", async () => {
+    using _time = virtualTime();
     const starts = new StepStarts(async (turn) => {
       const call = (n: number) =>
         turn.effect("call", n, () => pause(n).then(() => (turn.attempt === 1 ? Promise.reject(new Error("down")) : n)));
@@ -562,6 +567,7 @@ describe("a call with an uncertain outcome", () => {
 
 describe("a step that waits for a person", () => {
   test("first finishes its running calls, and then runs no more code", async () => {
+    using _time = virtualTime();
     const { done } = ledger();
     const starts = new StepStarts(async (turn) => {
       const charge = turn.effect("charge", {}, async () => {
@@ -591,6 +597,7 @@ describe("a step that waits for a person", () => {
   test.each(["the leader aborts it first", "its time is over first", "the answer is lost"])(
     "does not notice in its code that it was interrupted: %s",
     async (what) => {
+      using _time = virtualTime();
       const heard: string[] = [];
       const starts = new StepStarts(async (turn) => {
         turn.signal.addEventListener("abort", () => heard.push("signal"));
@@ -631,6 +638,7 @@ describe("a step that waits for a person", () => {
   );
 
   test("is unlike a cancelled step, whose code gets the signal", async () => {
+    using _time = virtualTime();
     const heard: unknown[] = [];
     const starts = new StepStarts((turn) =>
       turn
@@ -818,6 +826,7 @@ test("an attempt that could only repeat the previous failure says why", async ()
 });
 
 test("a step that times out names the call that it waited for and the setting for more time", async () => {
+  using _time = virtualTime();
   const starts = new StepStarts(async (turn) =>
     turn.finish({ output: await turn.effect("report", {}, () => new Promise(() => undefined)) }),
   );
@@ -827,6 +836,7 @@ test("a step that times out names the call that it waited for and the setting fo
 });
 
 test("a call that ends after its step has returned is reported in the log", async () => {
+  using _time = virtualTime();
   const { done, does } = ledger();
   const starts = new StepStarts((turn) => {
     for (const row of [1, 2])
