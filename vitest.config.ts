@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
@@ -18,12 +20,25 @@ const RELEASED = ["test/released/*.test.ts"];
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
+/** One real cluster from end to end. It is the only one that `scripts/test` starts; `scripts/test slow` starts the others. */
+const END_TO_END = ["test/integration/path.test.ts"];
+
+const ELSEWHERE = [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED];
+
+/** The names by which a test starts a process. */
+const STARTS_PROCESS = /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b/;
+
+/** Tests that start single processes, such as a command or a nats-server. They belong to `scripts/test slow`. */
+const COMMANDS = globSync(ALL, { cwd: import.meta.dirname }).filter((file) =>
+  STARTS_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
+);
+
 /**
  * The files that start first. Among those with clusters, long ones come first, or one of them might run alone at the end. Files that keep the processors busy
  * alternate with files that mostly wait.
  */
 const ORDER = [
-  // The project `cores`. These files wait much, and at the beginning the types and the tarballs use that time.
+  // The project `commands`. These files wait much, and at the beginning the tarballs use that time.
   ...["dev", "start", "submit", "doctor", "supervisor", "check-team", "source-watch", "raw-http", "agent-worker/test/main"],
   // The project `processes`.
   ...["large", "upgrade", "dashboard"],
@@ -31,7 +46,7 @@ const ORDER = [
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
-  ...["path", "nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "protocols"],
+  ...["nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "protocols"],
 ];
 
 class InOrder extends BaseSequencer {
@@ -62,43 +77,21 @@ const experimental = { viteModuleRunner: false, nodeLoader: false };
 /** Fewer garbage collections in processes that run hundreds of files. */
 const LARGE_HEAP = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--initial-old-space-size=700"];
 
+/** Loads each module once per worker instead of once per file, which saves a third of the time. So tests must restore every global that they change. */
+const shared = { ...timeouts, setupFiles, env, experimental, isolate: false };
+
+/** Each further worker would load and optimize the same code again. `scripts/test` runs the types or the tarballs beside them. */
+const withoutCluster = { ...shared, maxWorkers: 2, execArgv: LARGE_HEAP, sequence: { groupOrder: 0 } };
+const withCluster = { ...shared, maxWorkers: 3, sequence: { groupOrder: 1 } };
+
 export default defineConfig({
   test: {
     sequence: { sequencer: InOrder },
     projects: [
-      {
-        test: {
-          ...{
-            ...timeouts,
-            name: "cores",
-            setupFiles,
-            env,
-            experimental,
-            include: ALL,
-            exclude: [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED],
-            // Each further one would load and optimize the same code again. `scripts/test` runs the tarballs beside them.
-            maxWorkers: 2,
-            execArgv: LARGE_HEAP,
-            sequence: { groupOrder: 0 },
-          },
-          // Loads each module once per worker instead of once per file, which saves a third of the time. So tests must restore every global that they change.
-          isolate: false,
-        },
-      },
-      {
-        test: {
-          ...timeouts,
-          name: "processes",
-          setupFiles,
-          env,
-          experimental,
-          include: PROCESSES,
-          exclude: ["**/node_modules/**", ...EXPERIMENTS],
-          maxWorkers: 3,
-          sequence: { groupOrder: 1 },
-          isolate: false,
-        },
-      },
+      { test: { ...withoutCluster, name: "cores", include: ALL, exclude: [...ELSEWHERE, ...COMMANDS] } },
+      { test: { ...withoutCluster, name: "commands", include: COMMANDS, exclude: ELSEWHERE } },
+      { test: { ...withCluster, name: "end-to-end", include: END_TO_END } },
+      { test: { ...withCluster, name: "processes", include: PROCESSES, exclude: ["**/node_modules/**", ...EXPERIMENTS, ...END_TO_END] } },
       { test: { ...timeouts, name: "released", experimental, include: RELEASED, maxWorkers: 1, sequence: { groupOrder: 4 } } },
       { test: { ...timeouts, name: "mutants", include: MUTANTS, maxWorkers: 2, sequence: { groupOrder: 2 } } },
       { test: { ...timeouts, name: "experiments", include: EXPERIMENTS, maxWorkers: 1, sequence: { groupOrder: 3 } } },

@@ -37,6 +37,10 @@ describe("a part of scripts/test", () => {
 });
 
 describe("scripts/test", () => {
+  it("says which parts run by default, and which with `slow`", () => {
+    expect(suite("--help").stdout).toMatch(/scripts\/test +types, lint, tests;.*\n +scripts\/test slow +unused, processes, tarballs\n/);
+  });
+
   it("refuses an unknown part with one line that lists them all", () => {
     const refused = suite("lint", "everything");
     expect([refused.status, refused.stdout]).toEqual([2, ""]);

@@ -11,9 +11,17 @@ import { PARTS } from "./parts.ts";
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
-const USAGE = `Usage: scripts/test [PART]…
+const SLOW = "slow";
+const quickParts = PARTS.filter((part) => part.onRequest !== true && part.isSlow !== true);
+const slowParts = PARTS.filter((part) => part.isSlow === true);
+const namesOf = (parts: readonly Part[]): string => parts.map((part) => part.name).join(", ");
 
-Runs the set-up, then all parts below, or only the named ones. Exits with 0 if all passed, else with 1.
+const USAGE = `Usage: scripts/test [${SLOW}] [PART]…
+
+Runs the set-up, and then the named parts. Exits with 0 if all passed, else with 1. CI runs both of these:
+
+  scripts/test        ${namesOf(quickParts)}; takes about five minutes
+  scripts/test ${SLOW}   ${namesOf(slowParts)}
 
 ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
@@ -22,10 +30,11 @@ ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
 /** The parts that the arguments name, or a text that says what is wrong with them. */
 function chosenParts(args: readonly string[]): readonly Part[] | string {
-  const names = args.filter((argument) => argument !== "--fast"); // accepted for compatibility: the slow parts that it skipped now run only on request
-  const unknown = names.find((name) => !PARTS.some((part) => part.name === name));
-  if (unknown !== undefined) return `"${unknown}" is not a part of the tests; the parts are ${PARTS.map((part) => part.name).join(", ")}`;
-  return PARTS.filter((part) => (names.length === 0 ? part.onRequest !== true : names.includes(part.name)));
+  const names = args.filter((argument) => argument !== "--fast"); // accepted for compatibility: slow parts run only on request
+  const unknown = names.find((name) => name !== SLOW && !PARTS.some((part) => part.name === name));
+  if (unknown !== undefined) return `"${unknown}" is not a part of the tests; the parts are ${SLOW}, ${namesOf(PARTS)}`;
+  if (names.length === 0) return quickParts;
+  return PARTS.filter((part) => names.includes(part.name) || (names.includes(SLOW) && slowParts.includes(part)));
 }
 
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {

@@ -30,6 +30,8 @@ export interface Part {
   run(root: string): Promise<Counts>;
   /** The part runs beside the others, and uses the processor time that they leave. Only one such part runs at a time. */
   readonly inBackground?: true;
+  /** The part belongs to `scripts/test slow`. */
+  readonly isSlow?: true;
   /** The part runs only if it is named. */
   readonly onRequest?: true;
   /** Why the part is skipped on this machine; undefined if it runs. */

@@ -31,6 +31,7 @@ const types: Part = {
 const unused: Part = {
   name: "unused",
   does: "knip: unused files, exports and dependencies",
+  isSlow: true,
   run: (root) => passOrFail("knip", ["--no-progress"], root),
 };
 
@@ -80,10 +81,17 @@ function vitest(root: string, projects: readonly string[], more: readonly string
 
 const tests: Part = {
   name: "tests",
-  does: "vitest run: properties, scenarios, simulations, integration over a real nats-server and real processes",
+  does: "vitest run: the tests without processes, and one real cluster from end to end",
+  run: (root) => vitest(root, ["cores", "end-to-end"]),
+};
+
+const processes: Part = {
+  name: "processes",
+  does: "vitest run: all other tests, which start commands, clusters and a browser",
+  isSlow: true,
   prepare: async (root) => void (await Promise.all([installMissing(NEEDING), bundle(join(root, "packages"), process.env)])),
   run: async (root) =>
-    vitest(root, ["cores", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(join(root, "packages")) }),
+    vitest(root, ["commands", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(join(root, "packages")) }),
 };
 
 const mutants: Part = {
@@ -140,6 +148,7 @@ export const PARTS: readonly Part[] = [
   lint,
   unused,
   tests,
+  processes,
   tarballs,
   adoption,
   realModel,

@@ -351,6 +351,7 @@ async function useProject({ root, outside, project, tarballs, checks }: Installe
 export const tarballs: Part = {
   name: "tarballs",
   does: "packs the packages, makes and installs a project outside the checkout, and runs its team there",
+  isSlow: true,
   inBackground: true,
   run: (root) => withProject(root, useProject),
 };
