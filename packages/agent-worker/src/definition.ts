@@ -40,6 +40,8 @@ export interface TeamDefinition extends Pick<TeamManifest, "description" | "canc
   /** Both are absent if the team has no scores. */
   readonly scores?: readonly ScoreDefinition[];
   readonly scorer?: AgentDefinition;
+  /** Set if it has `guardrails`. */
+  readonly checksMessages?: true;
 }
 
 /** What a variant replaces in the definition of its agent. */

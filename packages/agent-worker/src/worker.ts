@@ -327,6 +327,7 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
     manifest: loaded.manifest,
     digest: loaded.digest,
     version: loaded.version,
+    checksMessages: loaded.checksMessages,
     ...(options.share === undefined ? {} : { share: options.share }),
     clock: PROCESS_CLOCK,
     lagMs: () => lag.takeMs(),

@@ -32,7 +32,12 @@ export function timesOf(step: ShownStep): StepTimes {
   const actions: StepAction[] = [
     ...effects.map((effect): StepAction => {
       // Effects that the first release recorded have no times.
-      return { key: `${effect.member}/${effect.n}`, from: timeOf(effect.startedAt) ?? from, to: timeOf(effect.endedAt), effect };
+      return {
+        key: `${effect.inCheck ?? effect.member}/${effect.n}`,
+        from: timeOf(effect.startedAt) ?? from,
+        to: timeOf(effect.endedAt),
+        effect,
+      };
     }),
     ...failedAttempts.map((attempt): StepAction => {
       const endedAt = Date.parse(attempt.endedAt);

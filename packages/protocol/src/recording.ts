@@ -1,6 +1,7 @@
 /** A task with all that a replay needs: its history, its request, and what each of its calls returned. Projects keep these as files, so the format only grows. */
 import { z } from "zod";
 import { ALL_EVENT_TYPES, REFUSALS } from "./enums.ts";
+import { earlierMessagesSchema } from "./message-check.ts";
 import { factsDeltaSchema, id, optional, type Shape, whole } from "./schema-parts.ts";
 import { observationSchema, pickSchema, requirementsSchema, taskErrorSchema } from "./task.ts";
 
@@ -61,6 +62,8 @@ export const recordingSchema = z.object({
     requires: optional(requirementsSchema),
     budgetUsd: optional(z.number()),
   }),
+  /** Set if the message was checked before the first step, with this agent's model. The calls of the check have the step 0. */
+  check: optional(z.object({ agent: z.string(), history: earlierMessagesSchema })),
   /** The transcript before the task, and the agent that had the conversation then. */
   history: z.array(event),
   lastAgent: optional(z.string()),

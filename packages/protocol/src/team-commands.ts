@@ -50,6 +50,8 @@ export const registerWorker = z.object({
   http: text(512),
   /** Version of the team that it runs. From feature level 1. A running process may report it later, when the level is raised. */
   version: optional(token),
+  /** Whether its team has guardrails for messages. Absent if it knows no checks. From feature level 4, so it may be reported later too. */
+  checksMessages: optional(z.boolean()),
 });
 export interface RegisterWorker extends Shape<typeof registerWorker> {}
 

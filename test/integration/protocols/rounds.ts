@@ -143,6 +143,13 @@ export function roundsSuite(house: House): void {
     );
   });
 
+  it.each([0, 20])("keeps a refused message of a client's history from the agent, with %i messages after it", async (count) => {
+    const said = ["forbidden", ...Array.from({ length: count }, () => "more"), "again"];
+    const messages = said.map((content) => ({ role: "user" as const, content }));
+    const { choices } = await openAi(house).chat.completions.create({ model: "triad", messages });
+    expect(choices[0]?.message.content).toMatch(/^triage heard (more, )*again; calls: 0$/);
+  });
+
   it("shows a page the hand-off, the approval and a refusal", async () => {
     const [asked] = await sendPage(house, "page", user("seat"));
     const call = asked.parts.find(isToolUIPart);

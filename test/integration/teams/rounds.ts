@@ -92,7 +92,7 @@ export const airline = {
   name: "airline",
   model,
   entry: "triage",
-  guardrails: [(turn: Turn): string | undefined => (turn.input.startsWith("forbidden") ? "I only help with trips." : undefined)],
+  guardrails: [(turn: Turn): string | undefined => (turn.input.includes("forbidden") ? "I only help with trips." : undefined)],
   agents: [
     defineAgent({ name: "triage", instructions: "You are triage.", tools: { findTrip, wait }, handoffs: ["seats", "asker"] }),
     defineAgent({ name: "seats", instructions: () => "You are seats.", tools: { holdSeat }, handoffs: ["triage"] }),

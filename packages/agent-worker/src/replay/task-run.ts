@@ -1,7 +1,7 @@
 /** Runs a recorded task on a team, in a cluster in memory. It has the ids, the times and the history that it really had, and people answer as they did. */
 import { isDeepStrictEqual } from "node:util";
 import { placeHistory, type Question, recordingOf } from "@triad/coordinator/memory";
-import { AS_WRITTEN, type Assignment, type Command, type Dispatch, type RecordedCall, type Recording } from "@triad/protocol";
+import { AS_WRITTEN, type Assignment, CHECK_STEP, type Command, type Dispatch, type RecordedCall, type Recording } from "@triad/protocol";
 import type { TeamDefinition } from "../define.ts";
 import type { MemoryCluster } from "../testing/memory-cluster.ts";
 import type { ReplayChanges } from "./replay-types.ts";
@@ -40,6 +40,8 @@ export class TaskRun {
     this.nowMs = past.startedAt;
     this.cluster = walls.cluster(withoutScorer(team), {
       wallMs: () => this.nowMs,
+      // The calls of guardrails are found where they were made.
+      skipsChecks: past.check === undefined,
       picked: (pick) => this.picked(pick),
       dispatched: (dispatch) => this.dispatched(dispatch),
       intercept: (command) => this.withRecordedIds(command),
@@ -52,7 +54,8 @@ export class TaskRun {
     const { cluster, past, changes, walls } = this;
     const { leader } = cluster;
     const facts = { ...past.userFacts, ...past.request.facts, ...changes.facts };
-    leader.submit(past.task, { ...past.request, conversation: past.conversation, input: changes.input ?? past.request.input, facts });
+    const { conversation, request, check } = past;
+    leader.submit(past.task, { ...request, conversation, input: changes.input ?? request.input, facts, history: check?.history ?? [] });
     void walls.whenStopped.then(() => cluster.fail(STOPPED));
     try {
       do await cluster.quiet();
@@ -101,6 +104,8 @@ export class TaskRun {
   /** The router in memory has learned nothing. So the recorded choice holds, as long as the same is asked for. */
   private picked(pick: Assignment): Assignment {
     if (this.changes.input !== undefined || NO_CHOICE.has(pick.routing.reason)) return pick;
+    const { agent = "" } = this.past.check ?? {};
+    if (pick.step === CHECK_STEP) return this.team.agents.some(({ name }) => name === agent) ? { ...pick, agent } : pick;
     const then = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
     if (then === undefined || NO_CHOICE.has(then.routing.reason) || !isDeepStrictEqual(then.requires, { ...pick.requires })) return pick;
     return this.team.agents.some(({ name }) => name === then.agent) ? { ...pick, ...then } : pick;

@@ -47,6 +47,8 @@ export interface ClusterOwner {
   /** Answers in the leader's place if a step wants a file, or the memory of its user. */
   ask?(request: StepRequest): Promise<never>;
   wallMs?(): number;
+  /** Guardrails run in the first step, and no check comes before it. */
+  readonly skipsChecks?: boolean;
 }
 
 interface Running {
@@ -82,6 +84,7 @@ export class MemoryCluster {
       { ...manifest, ...declared },
       {
         wallMs: () => owner.wallMs?.() ?? Date.now(),
+        checksMessages: team.checksMessages === true && owner.skipsChecks !== true,
         run: (dispatch) => this.run(dispatch),
         abort: (fence) => this.abort(fence),
         picked: (pick) => owner.picked?.(pick) ?? pick,

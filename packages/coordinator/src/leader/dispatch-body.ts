@@ -1,10 +1,11 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
 import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
+import { isInCheck } from "../rules/state/check-state.ts";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
 import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
-import type { Budget, Member, TaskRecord } from "../rules/state/records.ts";
+import type { Budget, InputRecord, Member, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 import { userFactsAt } from "../rules/state/user-facts.ts";
 import { contextFor } from "./dispatched-context.ts";
@@ -53,7 +54,8 @@ export function dispatchOf(
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
     ...(task.budget === undefined ? {} : { budgetLeftUsd: budgetLeft(task.budget, task.step?.members.length ?? 1) }),
-    ensemble: task.strategy.kind === "ensemble",
+    ensemble: task.strategy.kind === "ensemble" && !isInCheck(task),
+    ...checkOf(task, input),
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
@@ -65,6 +67,11 @@ export function dispatchOf(
     ...(task.scores === undefined ? {} : scoredOf(tx, task)),
   };
   return { head: { fence, task: id, step, member: k, attempt, start, alone, conversation: conversation.id, agent }, body };
+}
+
+function checkOf(task: TaskRecord, { observations, facts, history = [] }: InputRecord): Pick<DispatchBody, "check" | "checked"> {
+  if (isInCheck(task)) return { check: { openedAt: task.openedAt, observations, facts, history } };
+  return task.check !== undefined && task.step?.n === 1 ? { checked: true } : {};
 }
 
 /** For a step that joins answers: the agents that gave them. The texts are in the transcript. */

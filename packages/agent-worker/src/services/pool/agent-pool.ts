@@ -5,7 +5,7 @@
  * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it may still be committed.
  * - P3: An actor keeps its thread while that thread is up, because the thread has cached the conversation.
  */
-import type { CommandResult, DispatchItem, ViewReport } from "@triad/protocol";
+import { CHECK_STEP, type CommandResult, type DispatchItem, type ViewReport } from "@triad/protocol";
 import type { ActorInput, ActorOutput } from "../../core/index.ts";
 import type {
   Clock,
@@ -302,14 +302,14 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
 
   private live(fence: number, event: "started" | "delta", text: string): void {
     const step = this.steps.get(fence);
-    if (step === undefined || step.phase !== "running" || step.aborted) return;
+    if (step === undefined || step.phase !== "running" || step.aborted || step.dispatch.step === CHECK_STEP) return;
     this.options.sink.live(liveEvent(step, this.options.worker, event, text));
   }
 }
 
-/** Names hold no line breaks, so the key is unique. */
-function actorOf(dispatch: DispatchItem): string {
-  return `${dispatch.agent}\n${dispatch.conversation}`;
+/** Names hold no line breaks, so the key is unique. A check must not wait for the step that its message wants to steer or interrupt. */
+function actorOf({ agent, conversation, task, step }: DispatchItem): string {
+  return step === CHECK_STEP ? task : `${agent}\n${conversation}`;
 }
 
 function labelOf(outcome: StepOutcome): string {

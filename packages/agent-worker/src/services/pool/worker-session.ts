@@ -53,6 +53,8 @@ export interface WorkerSessionOptions {
   readonly digest: string;
   /** Version of the team that this worker runs. */
   readonly version?: string;
+  /** Whether its team has guardrails for messages. */
+  readonly checksMessages?: boolean;
   /** Share of the tasks that this version gets if it is new to the cluster. */
   readonly share?: number;
   readonly bus: Bus;
@@ -104,6 +106,12 @@ export class WorkerSession {
 
   get isRegistered(): boolean {
     return this.standing.kind === "registered";
+  }
+
+  /** What both the registration and the heartbeats say. */
+  private get own(): Pick<Heartbeat, "version" | "checksMessages"> {
+    const { version, checksMessages } = this.options;
+    return { ...(version === undefined ? {} : { version }), ...(checksMessages === undefined ? {} : { checksMessages }) };
   }
 
   start(): void {
@@ -167,7 +175,7 @@ export class WorkerSession {
         if (team === undefined || this.refused(team)) return { kind: "answer", value: undefined };
         if (!isAccepted(team)) return { kind: "again" };
         if (team.outcome === "ok" && team.message !== undefined) log.warn(team.message);
-        const own = version === undefined ? {} : { version };
+        const { own } = this;
         const joined = await link.propose({ type: "RegisterWorker", worker, bootId, digest, pid, threads, http, ...own }, COMMAND_BYTES);
         if (this.refused(joined)) return { kind: "answer", value: undefined };
         if (!isAccepted(joined) || joined.token === undefined) return { kind: "again" };
@@ -305,7 +313,7 @@ export class WorkerSession {
         level: FEATURE_LEVEL,
         inFlight: pool.inFlight,
         lagMs: Math.max(0, this.options.lagMs()),
-        ...(this.options.version === undefined ? {} : { version: this.options.version }),
+        ...this.own,
       };
       bus.publish(this.subjects.heartbeat(worker), heartbeat);
     }

@@ -7,7 +7,17 @@
  * S2: A called task belongs to the trace of its caller.
  * S3: A trace contains no prompt, answer or input. So it has the codes of errors and what they mean, but not their messages, which may quote an answer.
  */
-import { type AttemptView, type EffectView, ERRORS, effectKind, isErrorCode, modelOf, type TaskError, TOOL_PREFIX } from "@triad/protocol";
+import {
+  type AttemptView,
+  CHECK_STEP,
+  type EffectView,
+  ERRORS,
+  effectKind,
+  isErrorCode,
+  modelOf,
+  type TaskError,
+  TOOL_PREFIX,
+} from "@triad/protocol";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
@@ -167,7 +177,9 @@ function workSpans({ task, n, effects, failedAttempts, endMs, traceId }: Worked,
         ...failure.status,
       };
     }),
-    ...effects.flatMap((effect) => effectSpan(effect, endMs, place, ids("effect", task.id, n, effect.member, effect.n))),
+    ...effects.flatMap((effect) =>
+      effectSpan(effect, endMs, place, ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n)),
+    ),
   ];
 }
 

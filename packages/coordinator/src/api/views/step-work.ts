@@ -5,6 +5,7 @@
 import {
   type AttemptView,
   bodyHead,
+  CHECK_STEP,
   type EffectOutcome,
   type EffectView,
   effectKind,
@@ -15,6 +16,7 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
+import { journalsOf } from "../../rules/state/check-state.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
@@ -43,21 +45,28 @@ export async function stepWork(history: HistoryReader, task: TaskRecord, step: n
   const room = { bytes: VALUES_BYTES_MAX };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
-  for (let member = 0; member < membersOf(task); member++) {
-    for (const effect of history.effects(task.id, step, member)) {
-      const view = await effectView(effect, member, room, readBody);
+  const places = journalsOf(task, step).flatMap((n) => Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })));
+  for (const { n, member } of places) {
+    for (const effect of history.effects(task.id, n, member)) {
+      const view = { ...(await effectView(effect, member, room, readBody)), ...(n === CHECK_STEP ? { inCheck: true as const } : {}) };
       effects.push({ ...view, ...(isOver && view.state === "waiting" ? { state: "running" } : {}), ...calledView(history, effect) });
       if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0)) await pace.rest();
     }
-    const { failures = 0 } = history.journal(task.id, step, member) ?? {};
+    const { failures = 0 } = history.journal(task.id, n, member) ?? {};
     for (let k = 1; k <= failures; k++) {
-      const failure = history.failure(task.id, step, member, k);
+      const failure = history.failure(task.id, n, member, k);
       if (failure !== undefined) failedAttempts.push(attemptView(failure, member));
     }
   }
   const began = ({ startedAt = "" }: EffectView): string => startedAt;
   return {
-    effects: effects.sort((a, b) => (began(a) < began(b) ? -1 : began(a) > began(b) ? 1 : a.member - b.member || a.n - b.n)),
+    effects: effects.sort((a, b) =>
+      began(a) < began(b)
+        ? -1
+        : began(a) > began(b)
+          ? 1
+          : Number(b.inCheck ?? false) - Number(a.inCheck ?? false) || a.member - b.member || a.n - b.n,
+    ),
     failedAttempts: failedAttempts.sort((a, b) => (a.endedAt < b.endedAt ? -1 : a.endedAt > b.endedAt ? 1 : 0)),
   };
 }

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { allows } from "../../api/access/guard.ts";
 import { idOf } from "../../api/http/access-check.ts";
 import { sharesChatLists } from "../../rules/released/older-levels.ts";
+import { isUnchecked } from "../../rules/state/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { observed } from "../chats/history.ts";
@@ -98,7 +99,7 @@ function referenced({ ports: { state }, caller }: Session, { referenceTaskIds, c
     if (task === undefined) return [{ by: "reference", text: "The message refers to a task that is not known here." }];
     if (contextId && task.conversation === idOf(caller, contextId)) return [];
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-    const input = task.refusal === "input" ? "" : (state.input(task.id)?.input ?? "");
+    const input = task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
     return [
       { by: "reference", text: `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}` },
     ];

@@ -18,7 +18,7 @@ import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
 import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
-import { historyOf, observed, systemMessages, unheardWith, wasTold } from "./history.ts";
+import { historyOf, observed, systemMessages, unheardWith, usersMessages, wasTold } from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
 import { regenerated } from "./regenerated.ts";
 import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
@@ -221,13 +221,16 @@ class ChatMessage {
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, this.request.caller.space, last, earlier);
+    const attached = [...earlier, ...last].filter((file) => files.has(file));
+    const observations = observed(history, utf8Length(input), attached);
     const order = {
-      ...{ input, ...where, observations: observed(history, utf8Length(input), [...files.keys()]) },
-      ...(files.size === 0 ? {} : { files: [...earlier, ...last].flatMap((file) => files.get(file) ?? []) }),
+      ...{ input, ...where, observations },
+      ...(files.size === 0 ? {} : { files: attached.flatMap((file) => files.get(file) ?? []) }),
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
-    const task = await this.session.open(order, { ...this.sender, ...(follows === undefined ? {} : { follows }) });
+    const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }) };
+    const task = await this.session.open(order, sender, usersMessages(history, observations, attached));
     if (task !== follows) await noteOpener(this.ports, this.request.caller, task);
     return task;
   }

@@ -1,24 +1,25 @@
 /** What a conversation knows of its chat, and what a new task is told of it. */
-import { limits, type Observation, utf8Length } from "@triad/protocol";
+import { type EarlierMessage, limits, type Observation, utf8Length } from "@triad/protocol";
+import { isUnheard } from "../../rules/state/check-state.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 
-/** What was said in a conversation up to the end of this task. No agent has heard a message that a guardrail refused. */
+/** What was said in a conversation up to the end of this task. Messages that no agent has heard are left out. */
 export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
     const task = state.task(id);
-    if (task === undefined || task.place > last.place || task.refusal === "input") return [];
+    if (task === undefined || task.place > last.place || isUnheard(task)) return [];
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
     return [...observations, { by: "user", text: input }, { by: "assistant", text: output }];
   });
 }
 
-/** The earlier messages that came with a refused one. They have left the conversation with it. */
-export function unheardWith(state: StateReader, { id, refusal }: TaskRecord): readonly Said[] {
-  return refusal === "input" ? (state.input(id)?.observations ?? []).filter(({ by }) => by !== "system") : [];
+/** The earlier messages that came with one that no agent has heard. The conversation lacks them too. */
+export function unheardWith(state: StateReader, task: TaskRecord): readonly Said[] {
+  return isUnheard(task) ? (state.input(task.id)?.observations ?? []).filter(({ by }) => by !== "system") : [];
 }
 
 export const systemMessages = (said: readonly Said[]): readonly Said[] =>
@@ -64,4 +65,24 @@ export function observed(history: readonly Said[], inputBytes: number, attached:
   const joined = kept.slice(0, kept.length - single.length);
   if (joined.length === 0) return single;
   return [{ by: "history", text: joined.map(({ by, text }) => `${by}: ${text}`).join("\n") }, ...single];
+}
+
+/**
+ * The observations in which the user speaks, which guardrails must check. If the oldest messages have become one, that one has all their files.
+ * @param observations what `observed` has made of this history
+ * @param attached the files of the new task, in their order
+ */
+export function usersMessages(
+  history: readonly Said[],
+  observations: readonly Observation[],
+  attached: readonly ChatFile[],
+): readonly EarlierMessage[] {
+  const said = history.filter(({ text, files = [] }) => text !== "" || files.length > 0);
+  return observations.flatMap(({ by, text }, observation) => {
+    const isJoined = by === "history" && /^user: /m.test(text);
+    if (by !== "user" && !isJoined) return [];
+    const end = said.length - observations.length + observation + 1;
+    const own = said.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
+    return [{ observation, files: attached.flatMap((file, n) => (own.includes(file) ? [n] : [])) }];
+  });
 }

@@ -1,6 +1,7 @@
 /** What every protocol adapter does with tasks for one caller. The caller's rights and space are checked here, so that no adapter has its own rules. */
 import {
   type ClientProtocol,
+  type EarlierMessage,
   encodeCanonical,
   isId,
   type Json,
@@ -90,11 +91,11 @@ export class Session {
   }
 
   /** Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too. */
-  async open(order: SubmitRequest, sender?: RequestSender): Promise<string> {
+  async open(order: SubmitRequest, sender?: RequestSender, history: readonly EarlierMessage[] = []): Promise<string> {
     const { commands, reads } = this.ports;
     const refusal = submitRefusal(order);
     if (refusal !== undefined) throw refusal;
-    const from = { space: this.caller.space, ...(sender === undefined ? {} : { sender }) };
+    const from = { space: this.caller.space, history, ...(sender === undefined ? {} : { sender }) };
     const { task } = await commands.submit(inSpaceOf(this.caller, order), from);
     await reads.current();
     return task;

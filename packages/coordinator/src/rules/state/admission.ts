@@ -78,7 +78,8 @@ export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, 
     const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
     return refused("TRIAD_CONVERSATION_BUSY", message, { task: conversation.busy ?? conversation.queue[0] });
   }
-  if (queue >= limits.CONVERSATION_QUEUE_MAX && whenBusy !== "interrupt")
+  // A message that interrupts empties the queue, but only once it has passed its check.
+  if (queue >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
     return refused("TRIAD_QUEUE_FULL", `${queue} tasks wait in this conversation`);
   return undefined;
 }

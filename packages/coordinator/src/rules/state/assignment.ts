@@ -2,6 +2,7 @@
 
 import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { isInCheck } from "./check-state.ts";
 import { variantFor } from "./draws.ts";
 import { pinStart } from "./pinned-view.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "./records.ts";
@@ -73,14 +74,16 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
 
 function assignOne(app: Application, task: TaskRecord, member: Member, pick: Assignment): TaskRecord {
   const fence = app.nextFence();
-  const variant = variantFor(app, task, member, pick);
+  const isCheck = isInCheck(task);
+  const variant = isCheck ? undefined : variantFor(app, task, member, pick);
+  const sees = pinStart(app, task, member);
   const assigned: Member = {
     ...(member.variant === undefined ? member : withoutVariant(member)),
     ...(variant === undefined ? {} : { variant }),
     state: "assigned",
     agent: pick.agent,
     start: member.start + 1,
-    sees: pinStart(app, task, member),
+    sees,
     retryAt: 0,
     fence,
     worker: pick.worker,
@@ -92,6 +95,8 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Ass
     voteWeight: member.start === 0 ? (pick.voteWeight ?? 0) : member.voteWeight,
   };
   app.emit({ kind: "routed", pick, fence, attempt: assigned.attempt, start: assigned.start });
+  // A check is no step of the agent, so neither clients nor the router's learning hear of it.
+  if (isCheck && task.check !== undefined) return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
   const next = replaceMember(task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task, assigned);
   return app.tell(next, {
     event: "routed",

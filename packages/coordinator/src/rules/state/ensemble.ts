@@ -8,6 +8,7 @@
 import {
   type Assignment,
   aggregationOf,
+  CHECK_STEP,
   type Joiner,
   type NextMove,
   type Strategy,
@@ -37,9 +38,9 @@ interface Answer {
   readonly partial: PartialRecord;
 }
 
-/** Whether several agents take the task's open step. The step that joins their answers has only one agent, and their work is undone one by one. */
+/** Whether several agents take the task's open step. The check and the step that joins their answers have only one agent, and their work is undone one by one. */
 export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean {
-  return strategy.kind === "ensemble" && step?.joins !== true && undoing === undefined;
+  return strategy.kind === "ensemble" && step?.joins !== true && step?.n !== CHECK_STEP && undoing === undefined;
 }
 
 /**

@@ -1,13 +1,21 @@
 /**
  * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's section 4.4). It stays the same step, so the other agent sees
- * the whole conversation, and guardrails check it as before.
+ * the whole conversation. The check of a message goes on with the model of the other agent.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
  * - R2: An agent that has done more than ask models and read since it got the task is not replaced, because the other one could do it again.
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
 
-import { type AgentManifest, effectKind, ROUTING_AGENT, type RoutingDecision, type TaskError, withoutTexts } from "@triad/protocol";
+import {
+  type AgentManifest,
+  CHECK_STEP,
+  effectKind,
+  ROUTING_AGENT,
+  type RoutingDecision,
+  type TaskError,
+  withoutTexts,
+} from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { ableAgents, neededSkills } from "./candidates.ts";
 import { countReplaced } from "./count-scores.ts";
@@ -60,7 +68,7 @@ function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readon
 /** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
 function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Member): RoutingDecision | undefined {
   let { routing } = failed;
-  for (let n = open.n; n > 0; n--) {
+  for (let n = open.n; n >= CHECK_STEP; n--) {
     if (!tx.effects(task.id, n, 0).every((effect) => isLookUp(effect) || effectKind(effect).work === "note")) return undefined;
     const before = tx.step(task.id, n - 1);
     if (before?.outcome === "continue") routing = before.routing;

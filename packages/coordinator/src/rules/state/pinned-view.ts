@@ -7,6 +7,7 @@
  */
 import { effectKind, type Facts } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { isInCheck } from "./check-state.ts";
 import { changesSince, factsAt } from "./facts.ts";
 import { journalOf, type Place, putJournal } from "./journal.ts";
 import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "./records.ts";
@@ -62,8 +63,8 @@ function lastModelCall(tx: StateReader, { task, step, member }: Place): EffectRe
  */
 export function pinStart(app: Application, task: TaskRecord, { member, agent, sees, start }: Member): number {
   const newest = app.tx.conversation(task.conversation)?.events ?? 0;
-  if (start === 0 || agent === null || task.step === null || task.undoing !== undefined || !isInRounds(app.tx, task, agent))
-    return sees ?? newest;
+  if (start === 0 || agent === null || task.step === null || task.undoing !== undefined) return sees ?? newest;
+  if (isInCheck(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
   const place = { task: task.id, step: task.step.n, member };
   const call = lastModelCall(app.tx, place);
   if (call?.outcome?.kind === "returned" && call.again !== true) return sees ?? newest;

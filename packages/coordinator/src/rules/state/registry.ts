@@ -12,6 +12,7 @@ import {
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import { type Application, ok, refused } from "./application.ts";
+import { canCheck } from "./check-state.ts";
 import { noteHistory } from "./history.ts";
 import { openTasks } from "./install-team.ts";
 import { keys } from "./keys.ts";
@@ -113,12 +114,15 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const version = command.version ?? versionOfDigest(tx, digest);
   const before = tx.worker(id);
   const isSame = before !== undefined && before.state !== "down" && before.bootId === bootId;
-  const isNews = isSame && before.version === undefined && command.version !== undefined;
+  const { checksMessages } = command;
+  const checks = checksMessages === undefined ? {} : { checksMessages };
+  const isNews =
+    isSame && ((before.version === undefined && command.version !== undefined) || (!canCheck(before) && checksMessages !== undefined));
   if (isSame && !isNews) return { outcome: "duplicate", token: before.token };
   if (!adopt(app, version, digest))
     return refused("TRIAD_TEAM_VERSION", `the cluster does not know this version of the team "${team.name}"`);
   if (isNews) {
-    tx.put(keys.worker(id), { ...before, version });
+    tx.put(keys.worker(id), { ...before, version, ...checks });
     followWorkers(app);
     return { outcome: "ok", token: before.token };
   }
@@ -133,6 +137,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     http,
     state: "up",
     ...(command.version === undefined ? {} : { version }),
+    ...checks,
   });
   if (before !== undefined && before.state !== "down") noteHistory(app, { kind: "workerLost", of: id });
   noteHistory(app, { kind: "workerUp", of: id });

@@ -53,7 +53,7 @@ export function reopen(app: Application, task: TaskRecord, picks: readonly Assig
     deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
   };
   const unpaid = refunded(open, paidInStep(app.tx, task.id, failedStep) ?? NO_USAGE);
-  return resumeTask(app, app.tell(unpaid, { event: "retried", step: failedStep.n }), picks);
+  return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
 }
 
 /** An ended task counts as open again. The caller stores it. */

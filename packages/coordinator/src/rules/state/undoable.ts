@@ -1,5 +1,5 @@
 /** Finds the work of a task that can be undone. */
-import { SEQS_APART } from "@triad/protocol";
+import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import { membersOf, newMember } from "./assignment.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -7,7 +7,7 @@ import type { StateReader } from "./state-reader.ts";
 /** The newest step with work that can be undone. Of an ensemble, one member undoes its work at a time, and the others count as finished. */
 export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = task.steps + 1): OpenStep | undefined {
   const members = membersOf(task);
-  for (let n = newest; n > 0; n--) {
+  for (let n = newest; n >= CHECK_STEP; n--) {
     for (let k = members - 1; k >= 0; k--) {
       if (tx.journal(task.id, n, k) === undefined || !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))) continue;
       const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
@@ -20,8 +20,9 @@ export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = t
 
 type Known = Pick<Member, "agent" | "attempt" | "start">;
 
-export function memberOf(tx: StateReader, { id, step }: TaskRecord, n: number, k: number): Known | undefined {
+export function memberOf(tx: StateReader, { id, step, check }: TaskRecord, n: number, k: number): Known | undefined {
   if (step?.n === n) return step.members[k];
+  if (n === CHECK_STEP) return { agent: check?.agent ?? null, ...lifeOf(tx.effects(id, n, k)) };
   const record = tx.step(id, n);
   const member = record?.members?.find((one) => one.member === k);
   return member === undefined ? record : { agent: member.agent, ...lifeOf(tx.effects(id, n, k)) };

@@ -4,6 +4,7 @@
  */
 
 import { type AgentManifest, limits } from "@triad/protocol";
+import { canCheck, isInCheck } from "./check-state.ts";
 import { keys } from "./keys.ts";
 import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, TeamRecord, WorkerRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -115,7 +116,7 @@ export interface Sides {
  * steps. A version that is being tried with a share of the tasks does not get more of them because the other version is busy.
  */
 export function sidesFor(tx: StateReader, agent: string, task: TaskRecord, member: Member | undefined): Sides {
-  const up = tx.workers().filter((worker) => worker.state === "up");
+  const up = tx.workers().filter((worker) => worker.state === "up" && (!isInCheck(task) || canCheck(worker)));
   const rollout = tx.rollout();
   if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current)) return { own: up, others: [] };
   const able = up.filter((worker) => hasAgent(tx, versionOf(tx, worker), agent));

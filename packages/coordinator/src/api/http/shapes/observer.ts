@@ -91,6 +91,7 @@ export const effectView = z
   .object({
     n: whole,
     member: whole,
+    inCheck: optional(z.literal(true)).describe("A guardrail made the call before the first step. These calls have their own numbers."),
     name: z
       .string()
       .describe(
