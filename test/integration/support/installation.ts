@@ -24,6 +24,9 @@ import { bundle } from "@triad/testkit";
 const root = resolve(import.meta.dirname, "../../..");
 const archiveOf = (release: string): string => join(root, `test/released/packages-${release}.tar.zst`);
 
+/** Packages that a release imports, and this version does not. packages/testkit installs them. */
+const DROPPED = ["s3mini"];
+
 export type Version = "released" | "current";
 
 export class Installation implements Disposable {
@@ -49,6 +52,7 @@ export class Installation implements Disposable {
     symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
     mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
+    for (const name of DROPPED) symlinkSync(join(root, "packages/testkit/node_modules", name), join(this.folder, "node_modules", name));
     cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), { recursive: true, verbatimSymlinks: true });
     symlinkSync(join(root, "packages"), join(this.folder, "current"));
   }
