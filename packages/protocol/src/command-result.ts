@@ -15,6 +15,8 @@ export const resultSchema = z.object({
   token: optional(whole),
   /** For EffectIntended. `round`: how many repetitions have given the effect a new key. `parked`: the step waits for a person, and nothing may be called. */
   effect: optional(z.object({ round: whole, parked: z.boolean() })),
+  /** For EffectIntended: the task or one of its callers has nothing left of its budget. From feature level 4. */
+  isBudgetSpent: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });

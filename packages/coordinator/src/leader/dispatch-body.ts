@@ -1,12 +1,14 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
 import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
+import { leftOf, tightestBudget } from "../rules/state/budget.ts";
 import { isInCheck } from "../rules/state/check-state.ts";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
 import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
-import type { Budget, InputRecord, Member, TaskRecord } from "../rules/state/records.ts";
+import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
+import { paidInStep } from "../rules/state/usage.ts";
 import { userFactsAt } from "../rules/state/user-facts.ts";
 import { contextFor } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
@@ -53,7 +55,7 @@ export function dispatchOf(
     ...(task.parent === undefined ? {} : { called: true as const }),
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
-    ...(task.budget === undefined ? {} : { budgetLeftUsd: budgetLeft(task.budget, task.step?.members.length ?? 1) }),
+    ...budgetOf(tx, task, task.step),
     ensemble: task.strategy.kind === "ensemble" && !isInCheck(task),
     ...checkOf(task, input),
     ...(effects.length === 0 ? {} : { effects }),
@@ -81,9 +83,12 @@ function joinsOf(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins">
   return { joins: { aggregate: strategy.aggregate, agents: answersToJoin({ tx }, task).map(({ agent }) => agent) } };
 }
 
-/** The members of a step run at the same time and can't see each other's spending, so each gets an equal share. */
-function budgetLeft({ limitUsd, spentUsd }: Budget, members: number): number {
-  return Math.max(0, limitUsd - spentUsd) / members;
+/** Each member of a step gets an equal share. The step's own answers are not taken off here, because the worker does that as it replays them. */
+function budgetOf(tx: StateReader, task: TaskRecord, step: OpenStep): Pick<DispatchBody, "budgetLeftUsd"> {
+  const budget = tightestBudget(tx, task);
+  if (budget === undefined) return {};
+  const leftUsd = leftOf(budget) + (paidInStep(tx, task.id, step)?.costUsd ?? 0);
+  return { budgetLeftUsd: Math.min(budget.limitUsd, Math.max(0, leftUsd)) / step.members.length };
 }
 
 /** The last events of a conversation, oldest first, limited in number and bytes. */

@@ -1,7 +1,8 @@
 /** A task's budget: the cost of committed steps is counted in the same entry, and a hand-off beyond the budget fails the task. */
-import type { StepFinished } from "@triad/protocol";
+import type { CommandResult, StepFinished } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
+import { keys } from "../../src/rules/state/keys.ts";
+import { fenceOf, finished, MemoryState, openTask, pick, ready, registerTeam, registerWorker } from "./memory-state.ts";
 
 const costs = (costUsd: number): Pick<StepFinished, "usage"> => ({ usage: { tokensIn: 10, tokensOut: 1, costUsd } });
 
@@ -98,6 +99,40 @@ describe("a budget", () => {
     state.one(finished(state, "t", costs(0.4)), 2_700);
     expect(state.tx.task("t")).toMatchObject({ status: "completed", usage: { tokensIn: 30, tokensOut: 3 } });
     expect(state.tx.task("t")?.budget?.spentUsd).toBeCloseTo(1.2);
+  });
+
+  it.each([3, 4])("counts each answer once for the callers and the space, if the task began at level %i", (level) => {
+    const state = new MemoryState(level);
+    state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
+    const intend = (task: string, n: number, more = {}): CommandResult => {
+      const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n };
+      return state.one({ type: "EffectIntended", ...place, name: "generate", inputDigest: `${n}`, onDoubt: "sameKey", ...more }, 2_000);
+    };
+    const pay = (task: string, n: number): boolean => {
+      const { isBudgetSpent = false } = intend(task, n);
+      const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n };
+      const done = { type: "EffectDone", ...place, outcome: { kind: "returned", value: "{}" }, ...costs(1) } as const;
+      if (!isBudgetSpent) state.apply([done, done], 2_000);
+      return !isBudgetSpent;
+    };
+    const [lead, a, b] = ["lead@s", "a@s", "b@s"] as const;
+    state.one(openTask(lead, { conversation: "c@s", budgetUsd: 5, assign: [pick(state, lead, 1, "alice", "w1")] }), 2_000);
+    pay(lead, 1);
+    for (const [i, task] of [a, b].entries()) {
+      intend(lead, 2 + i, {
+        call: { task, conversation: task, input: "", to: "bob", facts: {} },
+        assign: [pick(state, task, 1, "bob", "w1")],
+      });
+      pay(task, 1);
+    }
+    state.one(finished(state, a, costs(1)), 2_000);
+    state.records.set(keys.level, { level: 4 });
+    expect([pay(b, 2), pay(b, 3), pay(b, 4)]).toEqual([true, true, false]);
+    state.one(finished(state, b, costs(3)), 2_000);
+    state.one(finished(state, lead, costs(1)), 2_000);
+    expect([state.task(lead)?.usage?.costUsd, state.space("s")?.month.usd]).toEqual([5, 5]);
+    for (let tick = 0; tick < 6; tick++) state.one({ type: "Tick" }, 3_000 + state.config().retentionMs);
+    expect([...state.list(keys.spent("")).keys()]).toEqual([]);
   });
 
   it("is not in the record of a task without one", () => {

@@ -122,6 +122,8 @@ export const keys = {
   open: (task: string): string => `open/${task}`,
   opens: "open/",
   input: kept((id) => `input/${id}`) as ById,
+  /** What a task with a budget and its calls have spent. */
+  spent: (task: string): string => `spent/${task}`,
   /** One step, from before feature level 2. */
   step: (task: string, n: number): string => `step/${task}/${padded(n)}`,
   stepPage: kept((task, page: number) => `steps/${task}/${page}`) as ByNumber,

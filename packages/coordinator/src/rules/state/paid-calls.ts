@@ -1,6 +1,7 @@
 /** Costs that become known after a step or a task has ended. They count for the task, for its callers, and for its space. */
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
+import { chargeBudgets } from "./budget.ts";
 import { journalOf, putJournal } from "./journal.ts";
 import type { EffectRecord, TaskRecord } from "./records.ts";
 import { added, charged, NO_USAGE, refunded } from "./usage.ts";
@@ -28,6 +29,7 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   addUsageOfUnrecorded(app, { agent }, model, command);
   // Otherwise a model that stays silent would take the money that the next one of its list needs.
   const isEstimate = command.effect === undefined;
+  if (!isEstimate) chargeBudgets(app, task.id, usage.costUsd);
   app.putTask(isEstimate ? { ...task, usage: added(task.usage ?? NO_USAGE, usage) } : charged(task, usage));
   chargeCallers(app, task.id);
   return { ...ok, task: task.id };

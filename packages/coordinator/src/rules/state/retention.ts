@@ -171,6 +171,7 @@ function removeTask(app: Application, id: string): void {
   tx.remove(keys.task(id));
   unlistEnd(app, id, task.endedAt ?? 0);
   tx.remove(keys.input(id));
+  if (task.budget !== undefined) tx.remove(keys.spent(id));
   removeStepsFrom(app, task, 1);
   removeTaskEvents(tx, id, task.events);
   removeJournals(app, task);

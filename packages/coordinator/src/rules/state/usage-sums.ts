@@ -14,6 +14,7 @@ import {
   type UsageSums,
 } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { chargeBudgets } from "./budget.ts";
 import { journalOf } from "./journal.ts";
 import { keys } from "./keys.ts";
 import type { EffectRecord, Member } from "./records.ts";
@@ -44,6 +45,7 @@ export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
 export function addUsageOfStep(app: Application, member: Member, command: StepFinished): void {
   const { usage } = command;
   const isOwn = usage.costUsd + usage.tokensIn + usage.tokensOut > 0 && journalOf(app.tx, command).usage === undefined;
+  if (isOwn) chargeBudgets(app, command.task, usage.costUsd);
   addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
 }
 

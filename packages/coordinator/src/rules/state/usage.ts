@@ -2,7 +2,7 @@
 
 import type { Usage } from "@triad/protocol";
 import { journalOf } from "./journal.ts";
-import type { Budget, OpenStep, TaskRecord } from "./records.ts";
+import type { OpenStep, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 export const NO_USAGE: Usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
@@ -32,9 +32,4 @@ export function charged(task: TaskRecord, used: Usage): TaskRecord {
 /** Takes a step's usage back, because the step continues. It is counted again when the step ends. */
 export function refunded(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
   return charged(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
-}
-
-/** A budget of 0 forbids spending, but not the hand-offs of a team that has spent nothing. */
-export function isExhausted({ limitUsd, spentUsd }: Budget): boolean {
-  return spentUsd > 0 && spentUsd >= limitUsd;
 }
