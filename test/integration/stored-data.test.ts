@@ -31,6 +31,8 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
 const doubled = existsSync(beside) ? `work-${isWhole ? "ebfefac" : "833c77cc"}.tar.zst` : undefined;
 /** Otherwise one archive of each release. */
 const opened = archives.filter((name) => name !== doubled && (isWhole || name.startsWith("work-")));
+/** A check takes a minute or two, but on a busy machine ten. */
+const CHECK_MS = 1_200_000;
 /** By the mark of their processes. */
 const checks = new Map<string, ChildProcess>();
 
@@ -61,7 +63,7 @@ async function saidOf(
   return { said, left: marked(mark) };
 }
 
-describe("the stored data of a released version", () => {
+describe("the stored data of a released version", { timeout: CHECK_MS }, () => {
   it("exists for each released feature level", () =>
     expect(archives.filter((name) => name.startsWith("work-"))).toHaveLength(FEATURE_LEVEL));
 
