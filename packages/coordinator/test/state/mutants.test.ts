@@ -46,7 +46,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "chunks of partial answers never released",
-    file: `${STATE}/retention.ts`,
+    file: `${STATE}/removal.ts`,
     find: "app.release((record as PartialRecord).output);",
     replace: "",
   },
@@ -76,9 +76,9 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "journal kept after its task is removed",
-    file: `${STATE}/retention.ts`,
-    find: "removeJournals(app, task);",
-    replace: "",
+    file: `${STATE}/removal.ts`,
+    find: "removeJournal(app, { task: id, step: n, member })",
+    replace: "[]",
   },
   {
     name: "unsafe team accepted outside an experiment",

@@ -1,7 +1,7 @@
 /** Pages of task events, beside the single records of earlier feature levels. */
 import { expect, test } from "vitest";
 import { keys } from "../../src/rules/state/keys.ts";
-import { addTaskEvent, removeTaskEvents, type TaskEventRecord } from "../../src/rules/state/task-events.ts";
+import { addTaskEvent, removeLastEvents, type TaskEventRecord } from "../../src/rules/state/task-events.ts";
 import { Transaction } from "../../src/rules/state/transaction.ts";
 import { MemoryState } from "./memory-state.ts";
 
@@ -17,6 +17,6 @@ test.for([0, 5, 16, 21, 40])("all events are read and removed if %i of them are 
   for (const event of events.slice(old)) addTaskEvent(tx, "t", event);
   expect(events.map(({ n }) => tx.taskEvent("t", n))).toStrictEqual(events);
   expect(tx.taskEvent("t", 41)).toBeUndefined();
-  removeTaskEvents(tx, "t", events.length);
+  for (let left = events.length; left > 0; ) left = removeLastEvents(tx, "t", left);
   expect([...tx.writes().values()].filter((record) => record !== undefined)).toEqual([]);
 });

@@ -40,7 +40,8 @@ export class ListHeads {
     for (const [prefix, { records, last }] of this.heads) {
       if (!key.startsWith(prefix)) continue;
       if (record === undefined) records.delete(key);
-      else if (compareKeys(key, last) <= 0) this.heads.delete(prefix);
+      // Lists of single conversations come and go. Each head that stayed would slow every write.
+      if (record === undefined ? records.size === 0 : compareKeys(key, last) <= 0) this.heads.delete(prefix);
     }
   }
 

@@ -3,7 +3,7 @@ import { CLUSTER_VOICE, type FactsDelta, TOOL_PREFIX } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 
-const CALLS_SHOWN = 32;
+export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
 /** For all results of a note. With the inputs, it fits an event in any script. */
 const RESULTS_LENGTH_MAX = 20_000;

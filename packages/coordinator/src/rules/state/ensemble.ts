@@ -24,7 +24,7 @@ import { answerText, eventText } from "./bodies.ts";
 import { commitStep } from "./commit-step.ts";
 import { learnCommitted } from "./learning.ts";
 import type { Member, OpenStep, PartialRecord, StepMember, TaskRecord } from "./records.ts";
-import { removePartials } from "./retention.ts";
+import { removePartials } from "./removal.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { added, NO_USAGE } from "./usage.ts";
 import { versionOfWorker } from "./version-choice.ts";

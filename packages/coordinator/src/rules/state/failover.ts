@@ -56,9 +56,22 @@ export function withReplacement(app: Application, task: TaskRecord, failed: Memb
   return { ...task, step: { ...step, named: step.named === null ? null : agent, members: [member] } };
 }
 
+/** Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it as a field for the task. */
+export function choiceAfterRound(
+  tx: StateReader,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+): Pick<TaskRecord, "choice"> {
+  if (tx.agent(member.agent ?? "")?.manifest.failover !== true || task.strategy.kind !== "single") return {};
+  const { n } = task.step;
+  const replaces = member.routing?.replaces ?? replacedBefore(tx, task, n);
+  return { choice: { step: n, routing: choiceOf(tx, task, task.step, member) ?? null, replaces } };
+}
+
 /** The agents that have failed in the rounds before this step. */
 function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readonly string[] {
   for (let n = step - 1; ; n--) {
+    if (task.choice?.step === n) return task.choice.replaces;
     const before = tx.step(task.id, n);
     if (before?.outcome !== "continue") return [];
     if (before.routing.replaces !== undefined) return before.routing.replaces;
@@ -70,6 +83,7 @@ function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Mem
   let { routing } = failed;
   for (let n = open.n; n >= CHECK_STEP; n--) {
     if (!tx.effects(task.id, n, 0).every((effect) => isLookUp(effect) || effectKind(effect).work === "note")) return undefined;
+    if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const before = tx.step(task.id, n - 1);
     if (before?.outcome === "continue") routing = before.routing;
     else if (routing === null || routing.reason === "fallback") return undefined;

@@ -143,10 +143,14 @@ function holdFiles(app: Application, conversation: string, files: readonly FileV
   }
 }
 
-/** The conversation is removed. @param isForgotten on request. Then a later upload of the same bytes does not keep a file either */
-export function releaseFiles(app: Application, conversation: string, isForgotten: boolean): void {
+/**
+ * The conversation is removed. Releases at most `most` of its files, and returns their number.
+ * @param isForgotten on request. Then a later upload of the same bytes does not keep a file either
+ */
+export function releaseFiles(app: Application, conversation: string, isForgotten: boolean, most: number): number {
   const prefix = keys.heldFiles(conversation);
-  for (const key of app.tx.list(prefix).keys()) {
+  const held = [...app.tx.first(prefix, most).keys()];
+  for (const key of held) {
     app.tx.remove(key);
     const id = key.slice(prefix.length);
     const file = fileOf(app.tx, id);
@@ -156,6 +160,7 @@ export function releaseFiles(app: Application, conversation: string, isForgotten
     if (goesNow) unlistExpiry(app, "file", id, until);
     keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
   }
+  return held.length;
 }
 
 /** No task has taken the latest upload of the file. */

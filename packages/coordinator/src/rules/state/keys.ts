@@ -175,6 +175,11 @@ export const keys = {
   chunks: "chunk/",
   conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,
   conversationTasks: (conversation: string): string => `ctask/${conversation}/`,
+  undoPage: (task: string, page: number): string => `undos/${task}/${page}`,
+  calledFacts: (task: string): string => `setfacts/${task}`,
+  removal: "removal",
+  forget: (conversation: string): string => `forget/${conversation}`,
+  forgets: "forget/",
   /** What retention removes later, oldest first: ended tasks by their end, idempotency keys by their first use. */
   due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padded(at)}/${id}`,
   dues: (kind: DueKind): string => `due/${kind}/`,

@@ -4,6 +4,7 @@
  */
 import type { Application } from "./application.ts";
 import { keys } from "./keys.ts";
+import type { Budget } from "./long-task-records.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { HolderRecord, KnownRecord } from "./user-records.ts";
 
@@ -25,21 +26,35 @@ export function listHolder({ tx }: Application, task: string, person: string, no
 
 export const hasHolders = (tx: StateReader, source: Source): boolean => tx.first(keys.holders(nameOf(source)), 1).size > 0;
 
-export function forgetReplaced(app: Application, source: Source): void {
+/** The task is removed. */
+export function unlistHolder({ tx }: Application, task: string, person: string): void {
+  tx.remove(keys.holder(nameOf({ person }), task));
+}
+
+/** Goes through the notes of the holders until the budget ends. Returns whether it has reached the last one. */
+export function forgetReplaced(app: Application, source: Source, budget: Budget): boolean {
   const { tx } = app;
-  for (const holder of [...tx.list(keys.holders(nameOf(source))).values()]) {
-    const { task, person } = holder as HolderRecord;
-    const count = tx.task(task)?.known?.count ?? 0;
-    const notes = Array.from({ length: count }, (_, k) => tx.get(keys.known(task, k + 1)) as KnownRecord);
-    for (const note of notes) listHolder(app, task, person, note, false);
-    for (const [k, note] of notes.entries()) {
-      if (!("before" in note)) continue;
-      const before = note.before.map(([name, fact, isRemoved]) => {
-        const isGone = "person" in source || fact?.conversation === source.conversation;
-        return [name, isGone ? null : fact, isRemoved] as const;
-      });
-      tx.put(keys.known(task, k + 1), { ...note, before });
-      listHolder(app, task, person, { ...note, before }, true);
-    }
+  for (; budget.records > 0; budget.records--) {
+    const [next] = tx.first(keys.holders(nameOf(source)), 1);
+    if (next === undefined) return true;
+    const holder = next[1] as HolderRecord;
+    // A task that is being removed has no record, and will lose its notes.
+    const count = tx.task(holder.task)?.known?.count ?? 0;
+    let { done = 0 } = holder;
+    for (; done < count && budget.records > 0; budget.records -= 2) forgetInNote(app, source, holder, ++done);
+    if (done < count) tx.put(next[0], { ...holder, done });
+    else tx.remove(next[0]);
   }
+  return false;
+}
+
+function forgetInNote({ tx }: Application, source: Source, { task }: HolderRecord, k: number): void {
+  const note = tx.get(keys.known(task, k)) as KnownRecord;
+  if (!("before" in note)) return;
+  const before = note.before.map(([name, fact, isRemoved]) => {
+    const isGone = fact !== null && ("person" in source || fact.conversation === source.conversation);
+    if (isGone && "person" in source && fact.conversation !== "") tx.remove(keys.holder(nameOf({ conversation: fact.conversation }), task));
+    return [name, isGone ? null : fact, isRemoved] as const;
+  });
+  tx.put(keys.known(task, k), { ...note, before });
 }

@@ -2,9 +2,9 @@
 
 import { type Assignment, type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
+import { unlistEnd } from "./ended-tasks.ts";
 import { keys } from "./keys.ts";
 import type { Member, OpenStep, TaskRecord } from "./records.ts";
-import { unlistEnd } from "./retention.ts";
 import { unscore } from "./scoring.ts";
 import { overloadOf } from "./shares.ts";
 import { spaceRefusal } from "./spaces.ts";

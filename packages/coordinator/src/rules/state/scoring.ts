@@ -9,7 +9,7 @@ import { hasShare, idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, sp
 import type { Application } from "./application.ts";
 import { hasFailed, putOutcome } from "./count-scores.ts";
 import type { TaskRecord } from "./records.ts";
-import { removeScorings } from "./retention.ts";
+import { removeScorings } from "./removal.ts";
 import { NO_OUTCOME, SCORING_PREFIX, type ScoreResult } from "./score-records.ts";
 import { shareOf } from "./shares.ts";
 import { addTask } from "./task-lifecycle.ts";

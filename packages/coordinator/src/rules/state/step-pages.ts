@@ -85,6 +85,9 @@ export function readStep(state: Pick<Records, "get">, task: string, n: number): 
   return row[16] === null ? step : { ...step, ...row[16] };
 }
 
+/** The number of steps before the page of this one. */
+export const stepsBeforePage = (n: number): number => Math.floor((n - 1) / PAGE_STEPS) * PAGE_STEPS;
+
 /** Removes the steps from `first` to `last`, which must be the task's last one. Returns what they had of outputs that may be stored in chunks. */
 export function removeSteps(tx: Records, task: string, first: number, last: number): readonly RareParts[] {
   const removed: RareParts[] = [];

@@ -68,7 +68,10 @@ export function readTaskEvent(state: Pick<Records, "get">, task: string, n: numb
   return { ...record, ...(effect === null ? {} : { effect }), ...(called === null ? {} : { called }) };
 }
 
-export function removeTaskEvents(tx: Records, task: string, count: number): void {
-  for (let n = 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++) tx.remove(keys.taskEvent(task, n));
-  for (let n = 1; n <= count; n += PAGE_EVENTS) tx.remove(pageKey(task, n));
+/** Removes the page with the task's last event. Returns the number of events that are left. */
+export function removeLastEvents(tx: Records, task: string, count: number): number {
+  const left = Math.floor((count - 1) / PAGE_EVENTS) * PAGE_EVENTS;
+  for (let n = left + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++) tx.remove(keys.taskEvent(task, n));
+  tx.remove(pageKey(task, count));
+  return left;
 }

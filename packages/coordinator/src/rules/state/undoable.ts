@@ -3,11 +3,12 @@ import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import { membersOf, newMember } from "./assignment.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
+import { undoableSteps } from "./step-index.ts";
 
 /** The newest step with work that can be undone. Of an ensemble, one member undoes its work at a time, and the others count as finished. */
 export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = task.steps + 1): OpenStep | undefined {
   const members = membersOf(task);
-  for (let n = newest; n >= CHECK_STEP; n--) {
+  for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
       if (tx.journal(task.id, n, k) === undefined || !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))) continue;
       const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};

@@ -2,32 +2,41 @@
  * Keeps a conversation from claiming work that is undone. The facts of the undone steps get their earlier values back, and a note names the calls. Both happen
  * when the undo begins: it may wait for a person, and the conversation goes on meanwhile.
  */
-import { type EndStatus, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
+import { CHECK_STEP, type EndStatus, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { membersOf } from "./assignment.ts";
-import { callText, withNote } from "./call-notes.ts";
+import { CALLS_SHOWN, callText, withNote } from "./call-notes.ts";
 import { changesSince, factsOf, mergeFacts } from "./facts.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
+import { undoableSteps } from "./step-index.ts";
 import { canUndo, memberOf } from "./undoable.ts";
 import { undoUserFacts } from "./user-facts.ts";
 
+const STEPS_READ_MAX = 64;
+const ONLY_LAST = "Only the last ones are listed.";
+
 interface UndoneStep {
   readonly n: number;
-  /** The last event before its first start. */
-  readonly sees: number;
+  /** The last event before its first start, if it has work to undo. */
+  readonly sees: number | undefined;
   readonly calls: readonly string[];
   /** The facts that only tools without `undo` have set. */
   readonly lasting: readonly string[];
 }
 
 export function withoutUndone(app: Application, task: TaskRecord, conversation: ConversationRecord, status: EndStatus): ConversationRecord {
-  const steps = app.rehearsal ? [] : undoneSteps(app.tx, task);
-  const last = steps.at(-1);
-  if (last === undefined) return conversation;
-  undoUserFacts(app, task, (step, name) => steps.some(({ n, lasting }) => n === step && !lasting.includes(name)));
+  const [first] = app.rehearsal ? [] : stepsWithUndo(app.tx, task, "oldestFirst");
+  if (first === undefined) return conversation;
+  const known = new Map<number, UndoneStep | undefined>();
+  const stepAt = (n: number): UndoneStep | undefined => {
+    if (!known.has(n)) known.set(n, n < first.n || n > task.steps + 1 ? undefined : undoneStep(app.tx, task, n));
+    return known.get(n);
+  };
+  const isUndone = (step: number, name: string): boolean => stepAt(step)?.lasting.includes(name) === false;
+  undoUserFacts(app, task, isUndone);
   const origin = { task: task.id, step: 0, agent: "" };
-  const earlier = earlierFacts(app.tx, conversation, task.id, steps);
+  const earlier = earlierFacts(app.tx, conversation, task.id, first.sees ?? 0, isUndone);
   let facts: FactsDelta = Object.fromEntries([...earlier].map(([name, fact]) => [name, fact?.value ?? null]));
   let merged = mergeFacts(app, conversation, facts, origin, earlier);
   if (merged === undefined) {
@@ -36,29 +45,36 @@ export function withoutUndone(app: Application, task: TaskRecord, conversation: 
     merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
   const heading = `The task ${status === "cancelled" ? "was cancelled" : status}, so these calls are undone. What was said about them is no longer true.`;
-  return withNote(app, merged, { task: task.id, step: last.n, heading, calls: steps.flatMap(({ calls }) => calls), facts });
+  const newest: UndoneStep[] = [];
+  for (const step of stepsWithUndo(app.tx, task, "newestFirst")) if (newest.push(step) === STEPS_READ_MAX) break;
+  const calls = newest.toReversed().flatMap((step) => step.calls);
+  const said = newest.at(-1)?.n === first.n ? { heading, calls } : { heading: `${heading} ${ONLY_LAST}`, calls: calls.slice(-CALLS_SHOWN) };
+  const latest = Array.from({ length: STEPS_READ_MAX }, (_, i) => task.steps + 1 - i).find((n) => stepAt(n) !== undefined);
+  return withNote(app, merged, { task: task.id, step: latest ?? newest[0]?.n ?? first.n, ...said, facts });
+}
+
+function* stepsWithUndo(tx: StateReader, task: TaskRecord, order: "oldestFirst" | "newestFirst"): Generator<UndoneStep> {
+  for (const n of undoableSteps(tx, task, task.steps + 1, order)) {
+    const step = n === CHECK_STEP ? undefined : undoneStep(tx, task, n);
+    if (step?.sees !== undefined) yield step;
+  }
 }
 
 /**
- * The steps whose facts hold no longer, oldest first: those with work to undo, and later ones that did nothing outside, whose facts may only repeat theirs.
- * Steps of earlier releases are left out, because nothing has kept the values that they replaced.
+ * A step whose facts hold no longer: one with work to undo, or a later one that did nothing outside, whose facts may only repeat theirs.
+ * Work of earlier releases does not count, because nothing has kept the values that it replaced.
  */
-function undoneSteps(tx: StateReader, task: TaskRecord): readonly UndoneStep[] {
-  const steps: UndoneStep[] = [];
-  for (let n = 1; n <= task.steps + 1; n++) {
-    const members = Array.from({ length: membersOf(task) }, (_, k) => ({ k, effects: tx.effects(task.id, n, k) }));
-    const all = members.flatMap(({ effects }) => effects);
-    const undone = members.flatMap(({ k, effects }) => {
-      const sees = tx.journal(task.id, n, k)?.sees;
-      return effects.flatMap((effect) => (sees !== undefined && canUndo(tx, effect) ? [{ k, sees, effect }] : []));
-    });
-    const sees = (undone[0] ?? steps[0])?.sees;
-    if (sees === undefined || (undone.length === 0 && all.some(isOutside))) continue;
-    const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
-    const calls = undone.map(({ k, effect }) => `${callText(memberOf(tx, task, n, k)?.agent ?? "an agent", effect)}. This was undone.`);
-    steps.push({ n, sees, calls, lasting: all.flatMap(factNames).filter((name) => !taken.has(name)) });
-  }
-  return steps;
+function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
+  const members = Array.from({ length: membersOf(task) }, (_, k) => ({ k, effects: tx.effects(task.id, n, k) }));
+  const all = members.flatMap(({ effects }) => effects);
+  const undone = members.flatMap(({ k, effects }) => {
+    const sees = tx.journal(task.id, n, k)?.sees;
+    return effects.flatMap((effect) => (sees !== undefined && canUndo(tx, effect) ? [{ k, sees, effect }] : []));
+  });
+  if (undone.length === 0 && all.some(isOutside)) return undefined;
+  const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
+  const calls = undone.map(({ k, effect }) => `${callText(memberOf(tx, task, n, k)?.agent ?? "an agent", effect)}. This was undone.`);
+  return { n, sees: undone[0]?.sees, calls, lasting: all.flatMap(factNames).filter((name) => !taken.has(name)) };
 }
 
 const isOutside = (effect: EffectRecord): boolean => effectKind(effect).work === "deed" || effect.call !== undefined;
@@ -70,33 +86,33 @@ function earlierFacts(
   tx: StateReader,
   conversation: ConversationRecord,
   task: string,
-  steps: readonly UndoneStep[],
+  sees: number,
+  isUndone: (step: number, name: string) => boolean,
 ): ReadonlyMap<string, Fact | null> {
-  const undone = new Map(steps.map(({ n, lasting }) => [n, lasting]));
   const now = new Map(Object.entries(factsOf(tx, conversation.id)));
   const earlier = new Map<string, Fact | null>();
   /** Changed by a later step. If the name has no value now, that step has removed it. */
   const touched = new Set<string>();
-  for (const change of changesSince(tx, conversation, steps[0]?.sees ?? 0)) {
+  for (const change of changesSince(tx, conversation, sees)) {
     // An earlier undo of this task has taken back all that came before it.
     if (change.task === task && change.step === 0) break;
     for (const [name, before] of change.before) {
       const fact = earlier.has(name) ? earlier.get(name) : now.get(name);
       const isOwn = fact == null ? !touched.has(name) : fact.task === task && fact.step === change.step;
-      if (isOwn && change.task === task && undone.get(change.step)?.includes(name) === false) earlier.set(name, before);
+      if (isOwn && change.task === task && isUndone(change.step, name)) earlier.set(name, before);
       else touched.add(name);
     }
   }
   return new Map([...earlier].map(([name, fact]) => [name, fact !== null && fact.task !== task && wasUndone(tx, fact) ? null : fact]));
 }
 
-/** Whether its own task has taken this value back, by the rule of `undoneSteps`. */
+/** Whether its own task has taken this value back, by the rule of `undoneStep`. */
 function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
   const task = tx.task(id);
   if (task === undefined || task.status === "completed") return false;
   const isUndone = (effect: EffectRecord): boolean =>
     (task.undoing !== undefined && canUndo(tx, effect)) || (effect.undone === true && effect.state !== "failed");
-  const first = tx.effects(id, step, 0).some(isOutside) ? step : 1;
-  for (let n = step; n >= first; n--) if (tx.effects(id, n, 0).some(isUndone)) return true;
+  const steps = tx.effects(id, step, 0).some(isOutside) ? [step] : undoableSteps(tx, task, step, "newestFirst");
+  for (const n of steps) if (tx.effects(id, n, 0).some(isUndone)) return true;
   return false;
 }

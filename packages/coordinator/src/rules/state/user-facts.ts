@@ -38,10 +38,10 @@ function* notesOf(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRe
   for (let k = known?.count ?? 0; k > 0; k--) yield tx.get(keys.known(id, k)) as KnownRecord;
 }
 
-export function removeNotes(app: Application, task: TaskRecord): void {
-  const { id, known, user = "" } = task;
-  for (const record of notesOf(app.tx, task)) listHolder(app, id, personOf(spaceOf(id), user), record, false);
-  for (let k = known?.count ?? 0; k > 0; k--) app.tx.remove(keys.known(id, k));
+/** Removes the k-th note of a task that is gone. */
+export function removeNote(app: Application, task: string, person: string, k: number): void {
+  listHolder(app, task, person, app.tx.get(keys.known(task, k)) as KnownRecord, false);
+  app.tx.remove(keys.known(task, k));
 }
 
 /** U2, before the first start of the task's open step on this worker. */

@@ -70,7 +70,7 @@ function putUser(app: Application, person: string, given: UserRecord): void {
     oldest = exchangeOf(app.tx, person, user.first);
     const isOver = user.next - user.first > limits.EXCHANGES_MAX || user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
     if (oldest !== undefined && !isOver && oldest.at + user.keepMs > app.at) break;
-    user = withoutExchange(app, person, user, user.first);
+    if (oldest !== undefined) user = withoutExchange(app, person, user, user.first);
     oldest = undefined;
   }
   unlistExpiry(app, "user", person, dueAt);
@@ -140,16 +140,17 @@ function forgetItems(app: Application, person: string, items: readonly TraceReco
 export const hasTraces = (tx: StateReader, conversation: string): boolean =>
   tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 
-/** Forgets the conversation's exchanges, and the facts that it has set last. */
-export function forgetTraces(app: Application, conversation: string): void {
+/** Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most `most`, and returns their number. */
+export function forgetTraces(app: Application, conversation: string, most: number): number {
   const items = new Map<string, TraceRecord["item"][]>();
-  for (const record of app.tx.list(keys.traces(conversation)).values()) {
+  const traces = app.tx.first(keys.traces(conversation), most);
+  for (const record of traces.values()) {
     const { person, item } = record as TraceRecord;
     if (!items.has(person)) items.set(person, []);
     items.get(person)?.push(item);
   }
   for (const [person, own] of items) forgetItems(app, person, own);
-  forgetReplaced(app, { conversation });
+  return traces.size;
 }
 
 export function forgetUser(app: Application, { space, user: name }: ForgetUser): CommandResult {
@@ -159,7 +160,7 @@ export function forgetUser(app: Application, { space, user: name }: ForgetUser):
   if (app.rehearsal) return ok;
   const numbers = Array.from({ length: user.next - user.first }, (_, i) => user.first + i);
   forgetItems(app, person, [...numbers, ...Object.keys(user.facts)]);
-  forgetReplaced(app, { person });
+  forgetReplaced(app, { person }, { records: Number.POSITIVE_INFINITY });
   return ok;
 }
 

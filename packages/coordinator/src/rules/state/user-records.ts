@@ -41,6 +41,8 @@ export type KnownRecord =
 export interface HolderRecord {
   readonly task: string;
   readonly person: string;
+  /** A deletion has gone through this many of its notes. From level 4 on. */
+  readonly done?: number;
 }
 
 export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord | HolderRecord;

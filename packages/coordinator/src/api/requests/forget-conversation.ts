@@ -1,0 +1,33 @@
+/** Deletes a conversation, and waits until its last record is gone (rules/state/forget.ts). */
+import { type Command, errorFromBody, pause, TriadError } from "@triad/protocol";
+import type { Clock } from "../../ports.ts";
+import { refusalsAround } from "../../rules/state/forget.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import { Pace } from "../views/pace.ts";
+
+/** The removal goes on with every command. Without any for this long, the cluster has lost its leader. */
+const STALLED_MS = 10_000;
+const READ_PAUSE_MS = 20;
+
+interface ForgetPorts {
+  readonly state: StateReader;
+  readonly clock: Clock;
+  readonly write: (command: Command) => Promise<unknown>;
+}
+
+/** The state must be current. @throws TriadError */
+export async function forgetConversation({ state, clock, write }: ForgetPorts, conversation: string, who: string): Promise<void> {
+  const pace = new Pace();
+  for (const busy of refusalsAround(state, conversation)) {
+    if (busy !== undefined) throw errorFromBody({ code: busy.code ?? "", message: busy.message ?? "", details: busy.details });
+    if (pace.took()) await pace.rest();
+  }
+  await write({ type: "ForgetConversation", conversation, who });
+  let last = { seq: -1, atMs: 0 };
+  while (state.meta().oldestTask === 0) {
+    if (state.meta().seq !== last.seq) last = { seq: state.meta().seq, atMs: clock.monotonicMs() };
+    if (clock.monotonicMs() - last.atMs > STALLED_MS)
+      throw new TriadError("TRIAD_UNKNOWN_OUTCOME", "The removal has begun. It goes on when the cluster has a leader again.");
+    await pause(clock, READ_PAUSE_MS);
+  }
+}

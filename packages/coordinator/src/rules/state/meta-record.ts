@@ -1,0 +1,39 @@
+/** The record that every command rewrites. */
+import type { EndStatus } from "@triad/protocol";
+
+export interface MetaRecord {
+  /** Commands applied so far. Fences and tokens are derived from it, so it never decreases. */
+  readonly seq: number;
+  /** Log time in milliseconds since the epoch. Never decreases. */
+  readonly at: number;
+  readonly running: number;
+  /** How many of those only wait. From level 3 on. Their inputs are not in `openBytes`. */
+  readonly resting?: number;
+  readonly openBytes: number;
+  readonly ended: Readonly<Record<EndStatus, number>>;
+  /** Log time of the oldest due record of each kind, or null. Saves a lookup for each command. 0 while a deletion on request is under way. */
+  readonly oldestTask: number | null;
+  readonly oldestKey: number | null;
+  /** No record of expiries.ts ends before this time. Absent if there is none. From level 3 on. */
+  readonly nextExpiry?: number;
+  /** A removal has begun and not ended (removal.ts). From level 4 on. */
+  readonly isRemoving?: true;
+  /** Until this log time, only a deletion on request removes tasks and files. From level 4 on. */
+  readonly pausedUntil?: number;
+  /** A team that arrives in parts, and when its latest part came. Absent if there is none, and in older records. */
+  readonly staged?: { readonly digest: string; readonly parts: number; readonly at: number };
+  /** When a version of the team lost its last worker: the earliest such log time. From level 1 on; absent if every version has workers. */
+  readonly emptyVersion?: number;
+  /** Open tasks that compute a score. They are not among `running`. From level 3 on. */
+  readonly scorings?: number;
+}
+
+export const INITIAL_META: MetaRecord = {
+  seq: 0,
+  at: 0,
+  running: 0,
+  openBytes: 0,
+  ended: { completed: 0, failed: 0, cancelled: 0, expired: 0 },
+  oldestTask: null,
+  oldestKey: null,
+};

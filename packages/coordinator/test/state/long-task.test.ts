@@ -1,0 +1,191 @@
+/** No command reads or writes more than a few thousand records, however long its task or its conversation is. */
+import { type Command, type CommandResult, type EffectIntended, limits, type StepFinished } from "@triad/protocol";
+import { describe, expect, it } from "vitest";
+import { keys } from "../../src/rules/state/keys.ts";
+import type { StateRecord } from "../../src/rules/state/records.ts";
+import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
+
+const ROUNDS = 10_000;
+/** The task has over 40,000. */
+const RECORDS_MAX = 5_000;
+const AT = 2_000;
+const ERROR = { code: "TRIAD_STEP_FAILED", message: "no" };
+const TEAM = manifest({
+  userRetentionMs: 30 * limits.RETENTION_MS_DEFAULT,
+  agents: manifest().agents.map((agent) => ({ ...agent, capabilities: { a: 0.9 }, instructed: "rounds", failover: true })),
+});
+
+/** Fails at the first command that touches too many records. It finds the effects of a step without a search, so that it holds many rounds. */
+class Counted extends MemoryState {
+  private reads = 0;
+
+  override get(key: string): StateRecord | undefined {
+    this.reads++;
+    return super.get(key);
+  }
+
+  override list(prefix: string): ReadonlyMap<string, StateRecord> {
+    const found = this.find(prefix);
+    this.reads += 1 + found.size;
+    return found;
+  }
+
+  override first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
+    const found = new Map([...this.find(prefix)].slice(0, limit));
+    this.reads += 1 + found.size;
+    return found;
+  }
+
+  override one(command: Command, at = AT): CommandResult {
+    this.reads = 0;
+    const { results, writes } = this.apply([command], at);
+    if (this.reads + writes.size > RECORDS_MAX) throw new Error(`${command.type} read ${this.reads} records and wrote ${writes.size}`);
+    return results[0] as CommandResult;
+  }
+
+  copy(): Counted {
+    const copy = new Counted();
+    for (const [key, record] of this.records) copy.records.set(key, record);
+    return copy;
+  }
+
+  private find(prefix: string): ReadonlyMap<string, StateRecord> {
+    if (!/^effect\/[^/]+\/\d+\/\d+\/$/.test(prefix)) return super.list(prefix);
+    const own = [1, 2].map((n) => `${prefix}${String(n).padStart(16, "0")}`);
+    return new Map(own.flatMap((key) => (this.records.has(key) ? [[key, this.records.get(key) as StateRecord]] : [])));
+  }
+}
+
+const stepOf = (state: Counted, task: string): number => state.task(task)?.step?.n ?? 0;
+const placeOf = (state: Counted, task: string) => ({ task, step: stepOf(state, task), member: 0, fence: fenceOf(state, task) });
+
+function intend(state: Counted, task: string, more: Partial<EffectIntended>): void {
+  state.one({
+    type: "EffectIntended",
+    ...placeOf(state, task),
+    n: 1,
+    name: "tool:read",
+    inputDigest: "x",
+    onDoubt: "sameKey",
+    pinned: true,
+    ...more,
+  });
+}
+
+function rounds(state: Counted, task: string, count: number, call: Partial<EffectIntended>, end: Partial<StepFinished> = {}): void {
+  for (let n = 0; n < count; n++) {
+    intend(state, task, call);
+    state.one({ type: "EffectDone", ...placeOf(state, task), n: 1, outcome: { kind: "returned", value: "1" } });
+    const assign = [pick(state, task, stepOf(state, task) + 1, "alice", "w1")];
+    state.one(finished(state, task, { output: "", round: "{}", goesOn: "round", assign, ...end }));
+  }
+}
+
+function begun(): Counted {
+  const state = new Counted();
+  state.apply([registerTeam(TEAM), registerWorker("w1", "b1", TEAM)], AT);
+  state.one(openTask("t", { conversation: "c", user: "ada", assign: [pick(state, "t", 1, "alice", "w1")] }));
+  return state;
+}
+
+function withCall(): Counted {
+  const state = begun();
+  const call = { task: "called", conversation: "of-call", input: "Read.", to: "alice", facts: {} };
+  intend(state, "t", { name: "call", call, assign: [pick(state, "called", 1, "alice", "w1")] });
+  return state;
+}
+
+const cancel = (task: string): Command => ({ type: "EndTask", task, status: "cancelled", assign: [] });
+
+/** Ticks until nothing is left to remove. Returns the kinds of records that remain, apart from those of the cluster. */
+function remains(state: Counted, at: number): readonly string[] {
+  do state.one({ type: "Tick" }, at);
+  while (
+    state.meta().isRemoving === true ||
+    (state.meta().oldestTask ?? at) < at - limits.RETENTION_MS_DEFAULT ||
+    state.meta().oldestTask === 0
+  );
+  const kinds = new Set([...state.records.keys()].map((key) => key.split("/")[0] ?? ""));
+  const ofCluster = /^(meta|level|team|agent|rollout|version|worker|history|happened|tally|tallies|vscores|deed|deeds)$/;
+  return [...kinds].filter((kind) => !ofCluster.test(kind)).sort();
+}
+
+describe("a task of 10,000 rounds that only reads", () => {
+  let built: Counted | undefined;
+  const long = (): Counted => {
+    built ??= begun();
+    if (stepOf(built, "t") === 1) rounds(built, "t", ROUNDS, { readOnly: true });
+    return built.copy();
+  };
+
+  it("can be cancelled, and lose its worker", () => {
+    const state = long();
+    state.one({ type: "WorkerLost", worker: "w1", token: state.worker("w1")?.token ?? 0, reason: "silent" });
+    expect(state.one(cancel("t")).status).toBe("cancelled");
+  });
+
+  it("goes to another agent after a failure", () => {
+    const state = long();
+    state.one({ type: "StepFailed", ...placeOf(state, "t"), cause: "threw", terminal: true, error: ERROR, retryAt: 0, assign: [] });
+    expect(state.task("t")?.step?.members[0]).toMatchObject({ agent: "bob", routing: { replaces: ["alice"] } });
+  });
+
+  it("can fail after a deed, be retried, and be rated", () => {
+    const state = long();
+    intend(state, "t", { name: "tool:pay" });
+    state.one({ type: "StepFailed", ...placeOf(state, "t"), cause: "threw", terminal: true, error: ERROR, retryAt: 0, assign: [] });
+    expect(state.one({ type: "Feedback", task: "t", quality: 0, request: "f" }).outcome).toBe("ok");
+    expect(state.one({ type: "RetryTask", task: "t", request: "r", assign: [] }).status).toBe("running");
+  });
+
+  it("is removed by retention, and its conversation's name is free only afterwards", () => {
+    const state = long();
+    state.one(finished(state, "t"));
+    const at = AT + limits.RETENTION_MS_DEFAULT + 1;
+    state.one({ type: "Tick" }, at);
+    expect([state.task("t"), state.conversation("c")]).toEqual([undefined, undefined]);
+    expect(state.one(openTask("next", { conversation: "c" }), at).code).toBe("TRIAD_NOT_READY");
+    expect(remains(state, at)).toEqual(["due", "said", "trace", "user"]);
+    expect(state.one(openTask("next", { conversation: "c" }), at).outcome).toBe("ok");
+  });
+}, 120_000);
+
+it("a called task of 10,000 rounds answers with its facts, and is deleted with its caller", { timeout: 120_000 }, () => {
+  const state = withCall();
+  rounds(state, "called", 1, {}, { facts: { first: 1 } });
+  rounds(state, "called", ROUNDS, {}, { facts: { last: 2, "user:seat": 3 } });
+  state.one(finished(state, "called"));
+  const { outcome } = state.effect("t", 1, 0, 1) ?? {};
+  expect(outcome?.kind === "returned" && JSON.parse(outcome.value)).toMatchObject({ agent: "alice", facts: { first: 1, last: 2 } });
+  state.one(finished(state, "t"));
+  state.one({ type: "ForgetConversation", conversation: "c" });
+  expect(remains(state, AT)).toEqual([]);
+});
+
+it.each([
+  ["in its first round", 1],
+  ["in each round", ROUNDS],
+])("a called task of 10,000 rounds with work to undo %s begins the undo with its caller", { timeout: 120_000 }, (_, undoable) => {
+  const state = withCall();
+  rounds(state, "called", undoable, { name: "tool:book", undo: true });
+  rounds(state, "called", ROUNDS - undoable, {});
+  state.one(cancel("t"));
+  expect(["t", "called"].map((id) => [state.task(id)?.undoing?.status, stepOf(state, id)])).toEqual([
+    ["cancelled", 1],
+    ["cancelled", undoable],
+  ]);
+  expect(state.event("of-call", state.conversation("of-call")?.events ?? 0)?.text).toContain("alice called book(). This was undone.");
+});
+
+it("a conversation of 2,000 tasks is deleted, and takes no message meanwhile", { timeout: 120_000 }, () => {
+  const state = begun();
+  state.one(finished(state, "t"));
+  for (let n = 0; n < 2_000; n++) {
+    state.one(openTask(`t${n}`, { conversation: "c", user: "ada", assign: [pick(state, `t${n}`, 1, "alice", "w1")] }));
+    state.one(finished(state, `t${n}`));
+  }
+  state.one({ type: "ForgetConversation", conversation: "c" });
+  expect(state.get(keys.forget("c"))).toBeDefined();
+  expect(state.one(openTask("next", { conversation: "c" })).code).toBe("TRIAD_NOT_READY");
+  expect(remains(state, AT)).toEqual([]);
+});
