@@ -44,7 +44,7 @@ export class ClusterKnowledge {
   private readonly heard = new Map<string, Heard>();
   /** Coordinator id → the index of its last counted difference. */
   private readonly differedAt = new Map<string, number>();
-  private readonly lags = new Map<string, { readonly lagMs: number; readonly level: number; readonly atMs: number }>();
+  private readonly lags = new Map<string, { readonly lagMs: number; readonly atMs: number }>();
 
   private readonly startedMs: number;
   /** When another coordinator last knew a leader. */
@@ -68,17 +68,11 @@ export class ClusterKnowledge {
     return [...this.heard].filter(([id]) => members.has(id));
   }
 
-  /** Remembers the worker's lag and level. It is lost when this process ends. */
-  heartbeat({ worker, lagMs, level = 0 }: Heartbeat): void {
-    this.lags.set(worker, { lagMs, level, atMs: this.ports.clock.monotonicMs() });
+  /** Remembers the worker's lag. It is lost when this process ends. */
+  heartbeat({ worker, lagMs }: Heartbeat): void {
+    this.lags.set(worker, { lagMs, atMs: this.ports.clock.monotonicMs() });
     const oldest = this.lags.keys().next();
     if (this.lags.size > LAGS_KEPT && !oldest.done) this.lags.delete(oldest.value);
-  }
-
-  /** The highest feature level that all running workers support, as far as they were heard. */
-  workersLevel(): number {
-    const running = this.ports.state.workers().filter(({ state }) => state !== "down");
-    return Math.min(...running.map(({ id }) => this.lags.get(id)?.level ?? Infinity));
   }
 
   health(): HealthView {
