@@ -9,6 +9,8 @@
  * - A3: A request without an answer may have taken effect. It is repeated unchanged, with the same ids, so that it acts only once. If no answer comes
  *   in time, the error says that the outcome is unknown.
  * - A4: An answer is final, and so is every error that `ask` throws. Whatever may still succeed is `again`.
+ * - A5: To ask again is one thing, and to stop listening another. With `silence`, a try stays open when the next one begins, and the first answer to any of them
+ *   counts. Otherwise a slow coordinator would never be heard, and would get the same work again and again.
  */
 import { TriadError } from "./errors.ts";
 
@@ -33,6 +35,8 @@ export interface RepeatedRequest<T> {
   /** The coordinator to ask, or "" if none is known now. Omitted if `ask` needs none. */
   readonly whom?: (pauses: number) => string | Promise<string>;
   readonly ask: (coordinator: string, leftMs: number) => Promise<Attempt<T>>;
+  /** A5. Calls `over` when the try has been silent for too long, with the new leader if one is known. The returned function cancels that. */
+  readonly silence?: (coordinator: string, over: (leader?: string) => void) => () => void;
   /** For all tries together. Without it, they go on. A function is asked again after each try. */
   readonly withinMs?: number | (() => number);
   /** The error when the time is over. By default TRIAD_NO_LEADER, or TRIAD_UNKNOWN_OUTCOME (A3). */
@@ -43,6 +47,7 @@ export interface RepeatedRequest<T> {
 
 export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
   const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late, signal } = request;
+  const tries = request.silence && new OpenTries<T>(request.silence);
   const withinMs = typeof limit === "number" ? (): number => limit : limit;
   const startMs = clock.monotonicMs();
   let mayHaveActed = false;
@@ -50,8 +55,9 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
   for (let pauses = 0; ; ) {
     signal?.throwIfAborted();
     const coordinator = named === "" ? await whom?.(pauses) : named;
-    const attempt: Attempt<T> =
-      coordinator === "" ? { kind: "again" } : await ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
+    const askNow = (): Promise<Attempt<T>> => ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
+    const attempt: Attempt<T> = await (tries?.first ??
+      (coordinator === "" ? AGAIN : (tries?.add(coordinator ?? "", askNow()) ?? askNow())));
     if (attempt.kind === "answer") return attempt.value;
     mayHaveActed ||= attempt.mayHaveActed === true;
     const spentMs = clock.monotonicMs() - startMs;
@@ -59,8 +65,44 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
     named = named === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
     if (named !== "") continue;
     const mostMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, spentMs / 5), (withinMs() - spentMs) / 2);
-    await pause(clock, mostMs * (0.5 + Math.random() / 2));
+    const paused = pause(clock, mostMs * (0.5 + Math.random() / 2));
+    await (tries === undefined ? paused : Promise.race([paused, tries.answered]));
+    if (tries?.first !== undefined) return tries.first.then(({ value }) => value);
     pauses++;
+  }
+}
+
+const AGAIN = { kind: "again" } as const;
+
+type Answer<T> = Extract<Attempt<T>, { kind: "answer" }>;
+
+/** A5 */
+class OpenTries<T> {
+  /** The first answer or error of any try, once there is one. */
+  first: Promise<Answer<T>> | undefined;
+  private readonly silence: NonNullable<RepeatedRequest<T>["silence"]>;
+  private wake: (() => void) | undefined;
+
+  constructor(silence: OpenTries<T>["silence"]) {
+    this.silence = silence;
+  }
+
+  /** Resolves when `first` is set. */
+  get answered(): Promise<void> {
+    return this.first === undefined ? new Promise((resolve) => (this.wake = resolve)) : Promise.resolve();
+  }
+
+  /** Resolves with `first`, with what came of this try, or with `again` after its silence. */
+  add(coordinator: string, asked: Promise<Attempt<T>>): Promise<Attempt<T>> {
+    const { promise, resolve } = Promise.withResolvers<Attempt<T>>();
+    const cancel = this.silence(coordinator, (leader = "") => resolve({ kind: "again", leader, mayHaveActed: true }));
+    const ended = (): void => {
+      this.first ??= asked as Promise<Answer<T>>;
+      this.wake?.();
+    };
+    this.wake = () => resolve(this.first as Promise<Answer<T>>);
+    asked.then((attempt) => (attempt.kind === "answer" ? ended() : resolve(attempt)), ended);
+    return promise.finally(cancel);
   }
 }
 

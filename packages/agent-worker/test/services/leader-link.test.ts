@@ -1,10 +1,20 @@
 /** The link to the leader: batches, hints, silence and refusals. An unanswered command is never given up. */
-import { type Command, type CommandResult, DISCOVER_SUBJECT, type DiscoverReply, limits, type Message, subjectsOf } from "@triad/protocol";
+import {
+  type Command,
+  type CommandResult,
+  DISCOVER_SUBJECT,
+  type DiscoverReply,
+  limits,
+  type Message,
+  pause,
+  subjectsOf,
+} from "@triad/protocol";
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { CoordinatorDirectory } from "../../src/services/cluster/coordinator-directory.ts";
+import { CoordinatorDirectory, discoverCluster } from "../../src/services/cluster/coordinator-directory.ts";
 import { LeaderLink } from "../../src/services/cluster/leader-link.ts";
+import { transcriptSource } from "../../src/services/cluster/transcript-source.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";
 
@@ -162,5 +172,57 @@ describe("the link to the leader", () => {
     directory.heard("c2", 6);
     await link.propose(lost(1), 10);
     expect(bus.requests.map(({ subject }) => subject)).toEqual([subjects.propose("c2")]);
+  });
+});
+
+describe("a slow leader", () => {
+  const after = (clock: ManualClock, ms: number, reply: (message: Message) => Message) => (message: Message) =>
+    pause(clock, ms).then(() => reply(message));
+
+  /** The leader has answered one command after 4 s. */
+  async function slow(): Promise<Bench> {
+    const slowed = bench(found("c1", "c1"), found("c2", "c1"));
+    const { bus, clock, link } = slowed;
+    bus.answer(subjects.propose("c1"), after(clock, 4_000, accepting));
+    const result = link.propose(lost(1), 10);
+    await clock.advance(4_000);
+    expect(await result).toEqual({ outcome: "ok", index: 1 });
+    return slowed;
+  }
+
+  test("is heard, gets the same number with each repetition, and then gets no repetition", async () => {
+    const { bus, clock, link } = await slow();
+    const numbers = bus.requests.splice(0).map(({ message }) => message.kind === "propose" && message.batch);
+    expect([numbers.length > 1, new Set(numbers).size]).toEqual([true, 1]);
+    const result = link.propose(lost(2), 10);
+    await clock.advance(4_000);
+    expect([(await result).index, batches(bus)]).toEqual([2, [1]]);
+  });
+
+  test("does not delay the failover to the next one", async () => {
+    const { bus, clock, link } = await slow();
+    bus.answer(subjects.propose("c1"), () => new Promise(() => undefined));
+    bus.answer(subjects.propose("c2"), accepting);
+    bus.answer(DISCOVER_SUBJECT, () => found("c2", "c2", 2));
+    const result = link.propose(lost(2), 10);
+    await clock.advance(500);
+    expect((await result).index).toBe(2);
+  });
+
+  test("is found at a worker's start, and its transcripts are read", async () => {
+    const { bus, clock } = bench();
+    bus.answer(
+      DISCOVER_SUBJECT,
+      after(clock, 2_000, () => found("c1", "c1")),
+    );
+    bus.answer(
+      subjects.read("c1"),
+      after(clock, 2_000, () => ({ kind: "transcript", events: [] })),
+    );
+    const read = discoverCluster(bus, clock, undefined, new AbortController().signal).then((directory) =>
+      transcriptSource(bus, clock, directory).read("chat", 1, 2),
+    );
+    await clock.advance(5_000);
+    expect(await read).toEqual([]);
   });
 });

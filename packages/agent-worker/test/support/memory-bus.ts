@@ -2,8 +2,8 @@
 import { encodeMessage, type Message } from "@triad/protocol";
 import type { Answer, Bus } from "../../src/services/ports.ts";
 
-/** "silent" and "noResponder" mean that no answer comes. */
-export type Responder = (message: Message) => Message | "silent" | "noResponder";
+/** "silent" and "noResponder" mean that no answer comes. A promise is a late answer. */
+export type Responder = (message: Message) => Message | Promise<Message> | "silent" | "noResponder";
 
 export class MemoryBus implements Bus {
   connected = true;
@@ -29,13 +29,14 @@ export class MemoryBus implements Bus {
     encodeMessage(message); // Throws if the message does not fit a frame, like the real bus.
     this.requests.push({ subject, message });
     const answer = this.responders.get(subject)?.(message) ?? "noResponder";
-    return typeof answer === "string" ? { kind: answer } : { kind: "reply", message: answer };
+    return typeof answer === "string" ? { kind: answer } : { kind: "reply", message: await answer };
   }
 
-  async gather(subject: string, message: Message): Promise<readonly Message[]> {
+  async gather(subject: string, message: Message, _waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]> {
     if (!this.connected) return [];
     const answer = this.responders.get(subject)?.(message) ?? "silent";
-    return typeof answer === "string" ? [] : [answer];
+    if (answer instanceof Promise) void answer.then(late);
+    return typeof answer === "string" || answer instanceof Promise ? [] : [answer];
   }
 
   subscribe(subject: string, receive: (message: Message) => void): () => void {

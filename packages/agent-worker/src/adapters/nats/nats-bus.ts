@@ -3,7 +3,7 @@
  * the NATS client, because it would queue old messages and deliver them after the reconnect.
  */
 import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
-import { decodeMessage, encodeMessage, frameFor, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
+import { decodeMessage, encodeMessage, frameFor, limits, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
 import type { Answer, Bus } from "../../services/ports.ts";
@@ -77,19 +77,24 @@ export class NatsBus implements Bus {
     }
   }
 
-  async gather(subject: string, message: Message, waitMs: number): Promise<readonly Message[]> {
+  async gather(subject: string, message: Message, waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]> {
     if (!this.connected) return [];
     const found: Message[] = [];
+    let take = (reply: Message): void => void found.push(reply);
     const inbox = newInbox(this.connection);
     const subscription = this.connection.subscribe(inbox, {
       callback: (error, received) => {
         const decoded = error ? undefined : this.decode(received);
-        if (decoded !== undefined) found.push(decoded);
+        if (decoded !== undefined) take(decoded);
       },
     });
     this.connection.publish(subject, encodeMessage(message), { reply: inbox });
     await new Promise((resolve) => setTimeout(resolve, waitMs));
-    subscription.unsubscribe();
+    take = (reply) => {
+      this.seek(true);
+      late(reply);
+    };
+    setTimeout(() => subscription.unsubscribe(), limits.LATE_ANSWER_MS).unref();
     this.seek(found.length > 0);
     return found;
   }

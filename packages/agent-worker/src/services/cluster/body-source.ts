@@ -1,11 +1,11 @@
 /** Reads large outputs of earlier steps in chunks, from any coordinator. Checks the hash of each chunk, and the whole against its reference. */
-import { joinBody, type StoredBody, TriadError, untilAnswered } from "@triad/protocol";
+import { joinBody, limits, type StoredBody, TriadError, untilAnswered } from "@triad/protocol";
 import { sha256 } from "../../sha256.ts";
 import type { Bus, Clock } from "../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 /** A coordinator that lacks a chunk asks the others before it answers. */
-const REPLY_MS = 3_000;
+const SEARCH_MS = 2_500;
 /** For one chunk. Long enough for an election. After that, the step gets an error. */
 const READ_MS = 10_000;
 
@@ -22,10 +22,15 @@ export function bodySource(bus: Bus, clock: Clock, directory: CoordinatorDirecto
   function readChunk(hash: string): Promise<Uint8Array> {
     return untilAnswered({
       clock,
-      withinMs: READ_MS,
+      withinMs: () => READ_MS + directory.paceMs,
+      silence: directory.silence(clock, SEARCH_MS),
       whom: () => directory.any(),
       ask: async (coordinator) => {
-        const answer = await bus.request(directory.subjects.chunk(coordinator), { kind: "chunkGet", hash, scope: "anywhere" }, REPLY_MS);
+        const answer = await bus.request(
+          directory.subjects.chunk(coordinator),
+          { kind: "chunkGet", hash, scope: "anywhere" },
+          limits.LATE_ANSWER_MS,
+        );
         const isFound = answer.kind === "reply" && answer.message.kind === "chunk" && sha256(answer.message.bytes) === hash;
         return isFound ? { kind: "answer", value: answer.message.bytes } : { kind: "again" };
       },

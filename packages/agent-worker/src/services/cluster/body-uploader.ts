@@ -6,7 +6,7 @@
  * - B6: Coordinators delete chunks without a reference after a grace time. Chunks that were stored longer ago than
  *   half of it are sent again before the reference is used.
  */
-import { type BodyRef, pause, splitBody, untilAnswered } from "@triad/protocol";
+import { type BodyRef, limits, pause, splitBody, untilAnswered } from "@triad/protocol";
 import type { Logger } from "pino";
 import { sha256 } from "../../sha256.ts";
 import type { Bus, Clock } from "../ports.ts";
@@ -25,8 +25,8 @@ export interface BodyUploaderOptions {
   readonly log: Logger;
 }
 
-/** A coordinator that has not confirmed a chunk after this time is asked again. */
-const PUT_MS = 2_000;
+/** How long a coordinator may take to write a chunk. After that and the directory's pace, it is asked again. A late confirmation counts too. */
+const WRITE_MS = 1_500;
 /** Extra time for coordinators beyond the majority. They can fetch missing chunks from the others later. */
 const LAGGARDS_MS = 150;
 /** Maximum number of uploads at the same time, because each output is held in memory. */
@@ -74,14 +74,23 @@ export class NatsBodyUploader implements BodyUploader {
   private async storeChunk(hash: string, bytes: Uint8Array, quorum: Quorum, signal: AbortSignal): Promise<void> {
     const { clock, directory } = this.options;
     const stored = new Set<string>();
+    const reached = Promise.withResolvers<void>();
     await untilAnswered<void>({
       ...{ clock, signal },
       ask: async () => {
         const missing = directory.coordinators.filter((id) => !stored.has(id) && !quorum.busy.has(id));
-        const reached = Promise.withResolvers<void>();
         const answers = missing.map(async (id) => {
-          if (await this.put(id, hash, bytes, quorum)) stored.add(id);
-          if (quorum.isReached(stored.size)) reached.resolve();
+          const { promise: over, resolve } = Promise.withResolvers<void>();
+          const cancel = clock.schedule(WRITE_MS + directory.paceMs, resolve);
+          quorum.busy.add(id);
+          void this.put(id, hash, bytes, quorum).then((isStored) => {
+            if (isStored) stored.add(id);
+            if (quorum.isReached(stored.size)) reached.resolve();
+            cancel();
+            resolve();
+          });
+          await over;
+          quorum.busy.delete(id);
         });
         const all = Promise.all(answers);
         await Promise.race([all, reached.promise]);
@@ -97,9 +106,9 @@ export class NatsBodyUploader implements BodyUploader {
 
   /** Returns true if that coordinator now has the chunk on disk. */
   private async put(id: string, hash: string, bytes: Uint8Array, quorum: Quorum): Promise<boolean> {
-    quorum.busy.add(id);
+    const { bus, directory } = this.options;
     try {
-      const answer = await this.options.bus.request(this.options.directory.subjects.chunk(id), { kind: "chunkPut", hash, bytes }, PUT_MS);
+      const answer = await bus.request(directory.subjects.chunk(id), { kind: "chunkPut", hash, bytes }, limits.LATE_ANSWER_MS);
       if (answer.kind !== "reply" || answer.message.kind !== "chunkStored" || answer.message.hash !== hash) return false;
       quorum.heard(answer.message);
       return true;
@@ -107,8 +116,6 @@ export class NatsBodyUploader implements BodyUploader {
       // An error of the bus counts as silence, so that the upload goes on.
       this.options.log.error({ error: error instanceof Error ? error.message : String(error) }, "a chunk could not be sent");
       return false;
-    } finally {
-      quorum.busy.delete(id);
     }
   }
 }

@@ -3,7 +3,9 @@ import {
   type Attempt,
   DISCOVER_SUBJECT,
   type DiscoverReply,
+  limits,
   type Message,
+  type RepeatedRequest,
   type Subjects,
   subjectsOf,
   TriadError,
@@ -14,6 +16,11 @@ import type { Bus, Clock } from "../ports.ts";
 /** How long to collect answers. The first search takes longer, because it must find every cluster on the server. */
 const DISCOVER_MS = 150;
 const FIRST_DISCOVER_MS = 400;
+/** A request is repeated after three times the latest round trip of a proposal, within these limits. Repetitions would make a busy leader slower still. */
+const PACE_MS_MIN = 500;
+const PACE_MS_MAX = 15_000;
+
+type Silence = NonNullable<RepeatedRequest<unknown>["silence"]>;
 
 export class CoordinatorDirectory {
   readonly cluster: string;
@@ -21,6 +28,10 @@ export class CoordinatorDirectory {
   private readonly bus: Bus;
   private readonly ids: string[];
   private known: { readonly leader: string; readonly term: number };
+  /** How long a request waits before it is repeated. */
+  paceMs: number = PACE_MS_MIN;
+  /** The open requests to a leader. They are repeated when another one is elected. */
+  private readonly open = new Set<(leader: string) => void>();
   private last = 0;
   private looking: Promise<void> | undefined;
 
@@ -39,10 +50,47 @@ export class CoordinatorDirectory {
     return this.known.leader || this.any();
   }
 
-  /** Sends a request that only the leader answers. An error of the bus counts as silence. */
-  async askLeader(coordinator: string, request: Message, timeoutMs: number): Promise<Attempt<Message>> {
-    const answer = await this.bus.request(this.subjects.propose(coordinator), request, timeoutMs);
-    if (answer.kind === "reply" && answer.message.kind !== "notLeader") return { kind: "answer", value: answer.message };
+  /** Call this with the time that the answer to a proposal has taken. */
+  answeredIn(ms: number): void {
+    this.paceMs = Math.min(PACE_MS_MAX, Math.max(PACE_MS_MIN, 3 * ms));
+  }
+
+  /** When to repeat a request that any coordinator answers. @param workMs how long the coordinator may work on it */
+  silence(clock: Clock, workMs: number = 0): Silence {
+    return (_coordinator, over) => clock.schedule(workMs + this.paceMs, over);
+  }
+
+  /** The same for a request to the leader. During a long wait, the coordinators are asked who leads. So a slow pace does not delay a failover. */
+  silenceOfLeader(clock: Clock, workMs: number = 0): Silence {
+    return (coordinator, over) => {
+      const overAtMs = clock.monotonicMs() + workMs + this.paceMs;
+      const look = (): void => {
+        const leftMs = overAtMs - clock.monotonicMs();
+        if (leftMs < 1) {
+          this.doubt(coordinator);
+          over();
+          return;
+        }
+        void this.refresh();
+        cancel = clock.schedule(Math.min(leftMs, PACE_MS_MIN), look);
+      };
+      let cancel = clock.schedule(workMs + PACE_MS_MIN, look);
+      const elected = (leader: string): void => (leader === coordinator ? undefined : over(leader));
+      this.open.add(elected);
+      return () => {
+        cancel();
+        this.open.delete(elected);
+      };
+    };
+  }
+
+  /** Sends a request that only the leader answers, and listens for long. Use it with `silenceOfLeader`. */
+  async askLeader(coordinator: string, request: Message): Promise<Attempt<Message>> {
+    const answer = await this.bus.request(this.subjects.propose(coordinator), request, limits.LATE_ANSWER_MS);
+    if (answer.kind === "reply" && answer.message.kind !== "notLeader") {
+      if (this.known.leader === "") this.hint(coordinator);
+      return { kind: "answer", value: answer.message };
+    }
     this.doubt(coordinator);
     if (answer.kind !== "reply" || answer.message.kind !== "notLeader") return { kind: "again" };
     const { leader } = answer.message;
@@ -64,8 +112,10 @@ export class CoordinatorDirectory {
   /** Each message names the leader of its term. A higher term wins. */
   heard(leader: string, term: number): void {
     if (leader === "" || term < this.known.term) return;
+    const isNews = term > this.known.term;
     this.known = { leader, term };
     if (!this.ids.includes(leader)) this.ids.push(leader);
+    if (isNews) for (const elected of this.open) elected(leader);
   }
 
   hint(leader: string): void {
@@ -88,13 +138,12 @@ export class CoordinatorDirectory {
 
   private async look(): Promise<void> {
     if (!this.bus.connected) return;
-    const answers = await this.bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, DISCOVER_MS);
-    this.take(answers.filter((answer) => answer.kind === "discovered"));
+    this.take(await this.bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, DISCOVER_MS, (late) => this.take([late])));
   }
 
-  private take(answers: readonly DiscoverReply[]): void {
+  private take(answers: readonly Message[]): void {
     for (const answer of answers) {
-      if (answer.cluster !== this.cluster) continue;
+      if (answer.kind !== "discovered" || answer.cluster !== this.cluster) continue;
       if (!this.ids.includes(answer.id)) this.ids.push(answer.id);
       // An answer for the current term may name a leader that was only slow. Believe in it again.
       if (answer.leader !== "") this.heard(answer.leader, answer.term);
@@ -112,11 +161,14 @@ export async function discoverCluster(
   wanted: string | undefined,
   signal: AbortSignal,
 ): Promise<CoordinatorDirectory> {
+  const late: Message[] = [];
   return untilAnswered({
     ...{ clock, signal },
     ask: async () => {
-      const answers = await bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, FIRST_DISCOVER_MS);
-      const found = answers.filter((answer) => answer.kind === "discovered");
+      // Late answers count from the next try on. By then, those of the other clusters have come too.
+      const hasLate = late.length > 0;
+      const answers = await bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, FIRST_DISCOVER_MS, (answer) => void late.push(answer));
+      const found = [...(hasLate ? late.splice(0) : []), ...answers].filter((answer) => answer.kind === "discovered");
       const names = [...new Set(found.map((answer) => answer.cluster))].sort();
       if (wanted === undefined && names.length > 1) {
         throw new TriadError("TRIAD_CLUSTER_AMBIGUOUS", `several clusters answer (${names.join(", ")}); name one with --cluster`, {

@@ -3,6 +3,7 @@
  *
  * - L1: Commands are collected for one loop turn and sent in one message, at most ENTRY_COMMANDS_MAX commands and FRAME_BYTES_MAX bytes.
  * - L2: A command is repeated until it is answered. Repetition is harmless, because apply answers `duplicate`.
+ * - L3: A late answer counts. The time that answers take sets the pace of repetitions.
  */
 import {
   type Attempt,
@@ -12,6 +13,7 @@ import {
   isErrorCode,
   limits,
   type Message,
+  type ProposeRequest,
   pause,
   untilAnswered,
 } from "@triad/protocol";
@@ -19,8 +21,9 @@ import type { Logger } from "pino";
 import type { Clock, Proposer } from "../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
-/** After this silence, another coordinator is asked. */
-const REPLY_MS = 500;
+/** A batch that has no answer after this time is logged. */
+const WARN_MS = 5_000;
+const WARN_PAUSE_MS = 60_000;
 /** Before a command that was refused for now is sent again. */
 const AGAIN_MS = 75;
 /** Part of a frame that is reserved for the envelope. */
@@ -48,6 +51,9 @@ export class LeaderLink implements Proposer {
   private waiting: Waiting[] = [];
   private scheduled = false;
   private batches = 0;
+  /** Begins at random, so that the leader takes no batch for one of an earlier process with the same id. */
+  private lastBatch = Math.floor(Math.random() * 2 ** 48);
+  private warnedAtMs = Number.NEGATIVE_INFINITY;
   private closed = false;
 
   constructor(options: LeaderLinkOptions) {
@@ -99,30 +105,47 @@ export class LeaderLink implements Proposer {
     return this.waiting.splice(0, count);
   }
 
-  /** L2 */
-  private deliver(batch: readonly Waiting[]): Promise<void> {
-    const { directory, clock } = this.options;
-    return untilAnswered({
+  /** L2, L3 */
+  private async deliver(batch: readonly Waiting[]): Promise<void> {
+    const { directory, clock, worker } = this.options;
+    const request: ProposeRequest = {
+      kind: "propose",
+      from: worker,
+      commands: batch.map(({ command }) => command),
+      batch: ++this.lastBatch,
+    };
+    const cancelWarning = clock.schedule(WARN_MS, () => this.warn(batch.length));
+    const { reply, tookMs } = await untilAnswered({
       clock,
       whom: (pauses) => (this.closed ? new Promise(() => undefined) : directory.leader(pauses)),
+      silence: directory.silenceOfLeader(clock),
       ask: async (coordinator) => {
-        const attempt = await this.ask(coordinator, batch);
+        const sinceMs = clock.monotonicMs();
+        const attempt = await this.ask(coordinator, request);
         if (attempt.kind === "again") return attempt;
-        const message = attempt.value;
-        if (message.kind === "proposed" && message.results.length === batch.length)
-          return { kind: "answer", value: this.settle(batch, message.results) };
-        if (message.kind === "refused" && !isRetryable(message.code))
-          return { kind: "answer", value: await this.split(batch, message.code, message.message) };
+        const { value } = attempt;
+        if ((value.kind === "proposed" && value.results.length === batch.length) || (value.kind === "refused" && !isRetryable(value.code)))
+          return { kind: "answer", value: { reply: value, tookMs: clock.monotonicMs() - sinceMs } };
         directory.doubt(coordinator);
         return { kind: "again" };
       },
     });
+    cancelWarning();
+    if (reply.kind === "refused") return this.split(batch, reply.code, reply.message);
+    directory.answeredIn(tookMs);
+    this.settle(batch, reply.results);
   }
 
-  private async ask(coordinator: string, batch: readonly Waiting[]): Promise<Attempt<Message>> {
-    const request = { kind: "propose", from: this.options.worker, commands: batch.map(({ command }) => command) } as const;
+  private warn(commands: number): void {
+    const { clock, log } = this.options;
+    if (this.closed || clock.monotonicMs() - this.warnedAtMs < WARN_PAUSE_MS) return;
+    this.warnedAtMs = clock.monotonicMs();
+    log.warn({ commands }, `the leader has not answered for ${WARN_MS / 1_000} s; it is overloaded, or can't be reached`);
+  }
+
+  private async ask(coordinator: string, request: ProposeRequest): Promise<Attempt<Message>> {
     try {
-      return await this.options.directory.askLeader(coordinator, request, REPLY_MS);
+      return await this.options.directory.askLeader(coordinator, request);
     } catch (error) {
       if (isTooLarge(error))
         return {

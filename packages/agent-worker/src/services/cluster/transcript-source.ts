@@ -1,14 +1,11 @@
 /** Asks any coordinator for what a dispatch lacks: older pages of a transcript, files, and the memory of a user. */
-import { errorFromBody, type StepReply, type StepRequest, type TranscriptEvent, TriadError, untilAnswered } from "@triad/protocol";
+import { errorFromBody, limits, type StepReply, type StepRequest, type TranscriptEvent, TriadError, untilAnswered } from "@triad/protocol";
 import type { Bus, Clock, TranscriptReader } from "../ports.ts";
 import { bodySource } from "./body-source.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
-const REPLY_MS = 500;
 /** Long enough for an election. After that, the step gets an error. */
 const READ_MS = 5_000;
-/** A bucket may be slow. */
-const WRITE_MS = 30_000;
 const STEP_REQUEST_MS = 40_000;
 
 export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorDirectory): TranscriptReader {
@@ -22,8 +19,10 @@ export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorD
       clock,
       withinMs: STEP_REQUEST_MS,
       whom: () => only ?? directory.any(),
+      // A write is not repeated while it may be under way.
+      ...(request.kind === "writeFile" ? {} : { silence: directory.silence(clock, READ_MS) }),
       ask: async (coordinator) => {
-        const answer = await bus.request(directory.subjects.read(coordinator), request, request.kind === "writeFile" ? WRITE_MS : READ_MS);
+        const answer = await bus.request(directory.subjects.read(coordinator), request, limits.LATE_ANSWER_MS);
         const reply = answer.kind === "reply" ? answer.message : undefined;
         if (reply?.kind === "memory" || reply?.kind === "filePart" || reply?.kind === "fileWritten")
           return { kind: "answer", value: reply };
@@ -39,14 +38,15 @@ export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorD
   }
 
   function read(conversation: string, from: number, to: number): Promise<readonly TranscriptEvent[]> {
-    let last = "no coordinator is known";
+    let last = "no coordinator has answered";
     return untilAnswered({
       clock,
-      withinMs: READ_MS,
+      withinMs: () => READ_MS + directory.paceMs,
+      silence: directory.silence(clock),
       whom: (pauses) => (pauses === 0 ? directory.leader(0) : directory.any()),
       ask: async (coordinator) => {
         const request = { kind: "readTranscript", conversation, from, to } as const;
-        const answer = await bus.request(directory.subjects.read(coordinator), request, REPLY_MS);
+        const answer = await bus.request(directory.subjects.read(coordinator), request, limits.LATE_ANSWER_MS);
         if (answer.kind === "reply" && answer.message.kind === "transcript") return { kind: "answer", value: answer.message.events };
         last = answer.kind === "reply" && answer.message.kind === "refused" ? answer.message.message : answer.kind;
         return { kind: "again" };

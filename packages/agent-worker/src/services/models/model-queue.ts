@@ -10,7 +10,7 @@ import type { CallEnd, CallParty, Clock, ModelTurns } from "../ports.ts";
 
 const MINUTE_MS = 60_000;
 /** Longer than the leader holds back an answer. */
-const REPLY_MS = 3_000;
+const HELD_MS = 2_500;
 /** Interval of requests while calls run and none waits. Shorter than the silence after which the leader forgets this worker. */
 const TELL_MS = 2_000;
 /** After an endpoint has refused a call, the leader is asked before each call for this long. */
@@ -134,6 +134,7 @@ export class ModelQueue implements ModelTurns {
       const reply = await untilAnswered<GateReply | undefined>({
         clock,
         whom: (pauses) => directory.leader(pauses),
+        silence: directory.silenceOfLeader(clock, HELD_MS),
         ask: async (coordinator) => (isOver() ? { kind: "answer", value: undefined } : this.ask(line, coordinator)),
       });
       if (reply === undefined) return;
@@ -149,7 +150,7 @@ export class ModelQueue implements ModelTurns {
     const request = this.requestOf(line);
     line.tokens = 0;
     line.pauseMs = 0;
-    const attempt = await this.options.directory.askLeader(coordinator, request, REPLY_MS);
+    const attempt = await this.options.directory.askLeader(coordinator, request);
     if (attempt.kind === "again") {
       line.tokens += tokens;
       line.pauseMs = Math.max(line.pauseMs, pauseMs);
