@@ -143,6 +143,7 @@ function addClusterCommands(program: Command, done: Done): void {
     .option("--retention <time>", "how long a task is kept after its end, such as 10m (default: 7d)")
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
     .option("--hold-level", "don't raise the feature level, so that you can still return to the previous version; see `triad level`")
+    .option("--queue-wait <time>", "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)")
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
     .action(async (options) => done(await (await import("./commands/up.ts")).runUp(options)));
@@ -342,6 +343,7 @@ function addProcessCommands(program: Command, done: Done): void {
     .option("--http-port <port>", "port to listen on (default: the one in the cluster file)")
     .option("--bootstrap", "first start of a new cluster: the data folder may be empty")
     .option("--hold-level", "don't raise the cluster's feature level, so that you can still return to the previous version")
+    .option("--queue-wait <time>", "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)")
     .option("--check-store", "check the whole stored state in a separate process before starting")
     .addOption(new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(LOG_LEVELS))
     .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())

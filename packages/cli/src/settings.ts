@@ -3,7 +3,17 @@ import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { dirname, join, resolve } from "node:path";
 import type { Setting } from "./configuration.ts";
-import { type LogLevel, type Parsed, parseAgeMs, parseHttpUrl, parseLogLevel, parseNatsUrl, parsePath, parseWhole } from "./values.ts";
+import {
+  type LogLevel,
+  type Parsed,
+  parseAgeMs,
+  parseDurationMs,
+  parseHttpUrl,
+  parseLogLevel,
+  parseNatsUrl,
+  parsePath,
+  parseWhole,
+} from "./values.ts";
 
 /** With more coordinators, a majority costs more than it protects. */
 export const COORDINATORS_MAX = 9;
@@ -73,6 +83,14 @@ export const retention: Setting<number, undefined> = optional({
 });
 /** How long an idempotency key is kept after its request, and at least until its task ends. */
 export const keyTtl: Setting<number, undefined> = optional({ flag: "--key-ttl", env: "TRIAD_KEY_TTL", key: "keyTtl", parse: parseAgeMs });
+
+/** How long a new task may wait before further ones are refused. Absent: no limit. */
+export const queueWait: Setting<number, undefined> = optional({
+  flag: "--queue-wait",
+  env: "TRIAD_QUEUE_WAIT",
+  key: "queueWait",
+  parse: parseDurationMs,
+});
 
 /** `1` and `0` come from environment variables; a flag without a value arrives as `true`. */
 export function parseSwitch(word: string): Parsed<boolean> {

@@ -94,6 +94,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--reason": "any",
   "--require": ["", "=1", "a=-1", "a=NaN", "a=1e3", "a b=1", "a=", "a=1=1", "a=Infinity"],
   "--retention": TIMES,
+  "--queue-wait": TIMES,
   "--score": "any",
   ...Object.fromEntries(["--above", "--below"].map((flag) => [flag, ["", " ", "-0.1", "1.5", "NaN", "half"]])),
   "--variant": "any",
@@ -334,6 +335,7 @@ describe("environment variables and fields of triad.config.ts", () => {
     ["TRIAD_LOG_BYTES_MAX", NUMBERS],
     ["TRIAD_LOG_LEVEL", ENUMS],
     ["TRIAD_RETENTION", TIMES],
+    ["TRIAD_QUEUE_WAIT", TIMES],
     ["TRIAD_KEY_TTL", TIMES],
   ])("refuse invalid values of %s for a coordinator", async (name, words) => {
     for (const word of words.filter((one) => one !== "")) {

@@ -95,6 +95,7 @@ export function coordinatorChild(plan: ClusterPlan, files: ClusterFiles, { id, p
       ...(plan.retentionMs === undefined ? {} : { TRIAD_RETENTION: `${plan.retentionMs}ms` }),
       ...(plan.keyTtlMs === undefined ? {} : { TRIAD_KEY_TTL: `${plan.keyTtlMs}ms` }),
       ...(plan.holdLevel === undefined ? {} : { TRIAD_HOLD_LEVEL: "1" }),
+      ...(plan.queueWaitMs === undefined ? {} : { TRIAD_QUEUE_WAIT: `${plan.queueWaitMs}ms` }),
     },
     logFile: files.logFile(id),
     stopMs: STOP_MS.coordinator,

@@ -24,6 +24,7 @@ export interface ClusterPlan {
   readonly retentionMs?: number;
   readonly keyTtlMs?: number;
   readonly holdLevel?: boolean;
+  readonly queueWaitMs?: number;
   /** Absolute path of the team file. */
   readonly team: string;
   /** The team version whose code was kept (kept-versions.ts). Absent: the current file is used. */

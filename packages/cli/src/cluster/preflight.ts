@@ -28,6 +28,7 @@ export interface UpSettings {
   readonly retention: number | undefined;
   readonly keyTtl: number | undefined;
   readonly holdLevel: boolean;
+  readonly queueWait?: number | undefined;
   readonly token: string | undefined;
 }
 
@@ -69,6 +70,7 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),
     ...(settings.holdLevel ? { holdLevel: true } : {}),
+    ...(settings.queueWait === undefined ? {} : { queueWaitMs: settings.queueWait }),
     team: settings.team,
     teamVersion: kept.version,
   };

@@ -11,7 +11,7 @@ import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
 import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, retention } from "../settings.ts";
+import { holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, queueWait, retention } from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
 import { parsePath, parseWhole } from "../values.ts";
 
@@ -29,6 +29,7 @@ export interface CoordinatorFlags {
   readonly advertise?: string;
   readonly checkStore?: boolean;
   readonly holdLevel?: boolean;
+  readonly queueWait?: string;
   readonly logLevel?: string;
 }
 
@@ -78,6 +79,26 @@ function pathOf(flag: string, word: string): string {
   return resolve(parsed.value);
 }
 
+const SETTINGS = {
+  nats,
+  httpHost,
+  httpPort,
+  httpOrigins,
+  logLevel,
+  retention,
+  keyTtl,
+  experiment,
+  holdLevel,
+  queueWait,
+  mcpModelApproves,
+  mcpStrict,
+  chunkGraceMs,
+  logSegmentBytes,
+  logTailEntries,
+  logTailBytes,
+  logBytesMax,
+};
+
 export function runCoordinator(flags: CoordinatorFlags): Promise<number> {
   return withFinalExit(isSupervised("coordinator"), () => coordinate(flags));
 }
@@ -102,27 +123,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
   if (clusterFile === undefined && flags.join !== true)
     throw new TriadError("TRIAD_USAGE", "--cluster-file is required; to join a running cluster, give --join instead");
   const layers = { flags: { ...flags }, env: process.env, file: await readConfigFile(process.cwd()) };
-  const settings = resolveSettings(
-    {
-      nats,
-      httpHost,
-      httpPort,
-      httpOrigins,
-      logLevel,
-      retention,
-      keyTtl,
-      experiment,
-      holdLevel,
-      mcpModelApproves,
-      mcpStrict,
-      chunkGraceMs,
-      logSegmentBytes,
-      logTailEntries,
-      logTailBytes,
-      logBytesMax,
-    },
-    layers,
-  );
+  const settings = resolveSettings(SETTINGS, layers);
   if (settings.nats === undefined)
     throw new TriadError("TRIAD_USAGE", "--nats is required: the nats-server of the cluster (or TRIAD_NATS_URL)");
   const natsUrl = await withOwnCredentials(settings.nats, "coordinator");
@@ -169,6 +170,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),
     holdLevel: settings.holdLevel,
+    ...(settings.queueWait === undefined ? {} : { queueWaitMs: settings.queueWait }),
     ...(settings.experiment ? { experiment: true } : {}),
     ...(settings.chunkGraceMs === undefined ? {} : { chunkGraceMs: settings.chunkGraceMs }),
   });

@@ -32,6 +32,7 @@ export interface UpFlags {
   readonly retention?: string;
   readonly keyTtl?: string;
   readonly holdLevel?: boolean;
+  readonly queueWait?: string;
   readonly detach?: boolean;
   readonly json?: boolean;
 }
@@ -123,8 +124,11 @@ interface Settings extends UpSettings {
 async function settingsOf(flags: UpFlags): Promise<Settings> {
   const { detach: _detach, json: _json, from, ...given } = flags;
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
-  const { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel } = settings;
-  const values = resolveSettings({ team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel }, layers);
+  const { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait } = settings;
+  const values = resolveSettings(
+    { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait },
+    layers,
+  );
   const file = values.team ?? settings.defaultTeamFile();
   if (file === undefined) throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
   const settled = { ...values, team: file, token: apiToken(), grown: 0 };

@@ -2,6 +2,7 @@
 import type { Command, CommandResult } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
 import type { LiveIndex } from "./live/live-index.ts";
+import type { NewTasks } from "./live/new-tasks.ts";
 import type { WaitingQueue } from "./live/waiting-queue.ts";
 import type { WaitingPlan } from "./planner.ts";
 
@@ -9,6 +10,7 @@ export interface TaskAssignerPorts {
   readonly index: LiveIndex;
   /** Empty while another coordinator leads. */
   readonly waiting: WaitingQueue;
+  readonly newTasks: NewTasks;
   readonly clock: Clock;
   readonly leads: () => boolean;
   readonly propose: (command: Command) => Promise<CommandResult>;
@@ -29,9 +31,11 @@ export class TaskAssigner {
 
   /** Call this if the task may have started or stopped waiting, or waits for something else now. */
   changed(task: string): void {
-    const { index, waiting } = this.ports;
-    if (index.waiting().has(task)) waiting.add(task);
+    const { index, waiting, newTasks } = this.ports;
+    const waits = index.waiting().has(task);
+    if (waits) waiting.add(task);
     else waiting.remove(task);
+    newTasks.changed(task, waits ? index.workingTasks().get(task) : undefined);
   }
 
   /** Call this after each applied entry. @param isPlaceFreed whether an agent may have free capacity again */
@@ -43,6 +47,7 @@ export class TaskAssigner {
   /** Call this several times a second. */
   pass(): void {
     if (this.isRefused) this.schedule();
+    if (this.ports.newTasks.hasCaughtUp()) this.applied(true);
   }
 
   /** Assigns at the end of this iteration of the event loop. */

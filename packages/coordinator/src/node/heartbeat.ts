@@ -87,6 +87,7 @@ export function startHeartbeat(
     note: ({ commitIndex, appliedIndex, term }) => {
       metrics.raftCommitIndex.set(commitIndex);
       metrics.raftTerm.set(term);
+      metrics.leaderQueueSeconds.set(replica.queueMs / 1_000);
       if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(tripleBytes(store));
       weighedIndex = appliedIndex;
       noteLog(metrics, dataDir.log);

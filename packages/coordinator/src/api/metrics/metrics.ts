@@ -62,6 +62,11 @@ export class Metrics {
   readonly fsyncSeconds: Histogram = this.#latency("triad_fsync_seconds", "Time of one sync of the log to disk.");
   readonly routeSeconds: Histogram = this.#latency("triad_route_seconds", "Time of one routing decision.");
 
+  readonly leaderQueueSeconds: Gauge = this.#gauge(
+    "triad_leader_queue_seconds",
+    "The longest wait of a command of running work at the leader, within the last second. Above 0.25, new tasks wait, and more workers don't help. 0 at followers.",
+  );
+
   readonly handoffs: Counter = this.#counter("triad_handoffs_total", `Committed hand-offs from agent to agent. ${FROM_LOG}`);
   readonly refusals: Counter<"refusal"> = this.#labelled(
     "triad_guardrail_refusals_total",
