@@ -7,10 +7,9 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { natsPermissions } from "@triad/protocol/words";
+import { DRAIN_MS, natsPermissions } from "@triad/protocol/words";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { DRAIN_MS } from "../packages/agent-worker/src/worker.ts";
 import { readIdentityFile } from "../packages/cli/src/cluster/cluster-files.ts";
 import { STOP_MS } from "../packages/cli/src/supervisor/child-spec.ts";
 import { findProgram } from "../scripts/suite/debian-package.ts";
@@ -157,6 +156,7 @@ describe("compose.yaml", () => {
     expect(given.filter((name) => !READ_VARIABLES.has(name))).toEqual([]);
     const seconds = (name: string): number => Number.parseInt(compose.services[name]?.stop_grace_period ?? "0", 10);
     expect(seconds("worker") * 1000).toBeGreaterThan(Math.max(DRAIN_MS, STOP_MS.worker));
+    expect(seconds("worker")).toBeGreaterThan(Number.parseInt(compose.services["worker"]?.environment?.["TRIAD_DRAIN"] ?? "", 10));
     expect(seconds("c1") * 1000).toBeGreaterThan(STOP_MS.coordinator);
   });
 

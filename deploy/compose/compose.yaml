@@ -75,9 +75,10 @@ services:
   worker:
     <<: *triad
     command: [worker]
-    # A stopped worker drains for up to 10 s: it finishes its running steps and takes no new ones.
-    stop_grace_period: 20s
+    # A stopped worker drains for up to TRIAD_DRAIN: it finishes its running steps and takes no new ones.
+    stop_grace_period: 310s
     environment:
+      TRIAD_DRAIN: 300s
       TRIAD_NATS_URL: nats://worker:${TRIAD_NATS_WORKER_PASSWORD:?run deploy/prepare.ts compose again}@nats:4222
       TRIAD_WORKER_PORT: "7170"
       # For your own team, mount its folder at /triad/own, inside the image's checkout, and set TRIAD_TEAM=/triad/own/team.ts.

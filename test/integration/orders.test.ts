@@ -5,6 +5,7 @@
 import type { TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe } from "vitest";
 import { absenceSuite } from "./orders/absence.ts";
+import { drainingSuite } from "./orders/draining.ts";
 import { metricsSuite } from "./orders/metrics.ts";
 import { replaySuite } from "./orders/replay.ts";
 import { runBatchSuite } from "./orders/run-batch.ts";
@@ -21,5 +22,6 @@ const shared = (): TestCluster => cluster;
 describe("subjects", () => subjectsSuite(shared));
 describe("batches", () => runBatchSuite(shared));
 describe("metrics", () => metricsSuite(shared));
+describe("draining", () => drainingSuite(shared));
 describe("absence", () => absenceSuite(shared));
 describe("replay", () => replaySuite(shared));

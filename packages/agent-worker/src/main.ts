@@ -1,12 +1,13 @@
 /** Runs a worker as a process: signals, error output and exit code. Tests run worker.ts inside their own process instead. */
-import { TriadError, visibleText, withoutEchoes } from "@triad/protocol";
+import { CUT_SIGNAL, TriadError, visibleText, withoutEchoes } from "@triad/protocol";
 import { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
+export { DRAIN_MS } from "@triad/protocol";
 export { CodeKeeper, loadProblem, modelLacks, type TeamCode, versionOf } from "./adapters/team-file.ts";
-export { DRAIN_MS, type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
+export { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
 /**
- * Runs a worker until it ends or gets SIGTERM or SIGINT. The first signal drains it, a second one exits at once.
+ * Runs a worker until it ends or gets SIGTERM or SIGINT. The first signal drains it, a second one exits at once. CUT_SIGNAL ends a drain.
  * @returns the exit code: 0 if it stopped or drained, 1 if it could not start or continue
  */
 export async function runWorkerProcess(options: WorkerOptions, exitCodeOf: (error: unknown) => number = () => 1): Promise<number> {
@@ -19,6 +20,8 @@ export async function runWorkerProcess(options: WorkerOptions, exitCodeOf: (erro
     if (worker === undefined || signals > 1) interrupted.resolve(signals > 1 ? 1 : 0);
     else void worker.stop();
   });
+  const onCut = (): void => (worker === undefined ? interrupted.resolve(0) : void worker.cut());
+  process.on(CUT_SIGNAL, onCut);
   process.on("SIGTERM", onSignal);
   process.on("SIGINT", onSignal);
   try {
@@ -36,6 +39,7 @@ export async function runWorkerProcess(options: WorkerOptions, exitCodeOf: (erro
     printError(error);
     return exitCodeOf(error);
   } finally {
+    process.off(CUT_SIGNAL, onCut);
     process.off("SIGTERM", onSignal);
     process.off("SIGINT", onSignal);
   }

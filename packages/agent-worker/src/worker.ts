@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { errorFromBody, limits, mintId, type StoredBody, type TeamManifest, TriadError, withUniqueKeys } from "@triad/protocol";
+import { DRAIN_MS, errorFromBody, limits, mintId, type StoredBody, type TeamManifest, TriadError, withUniqueKeys } from "@triad/protocol";
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
@@ -65,14 +65,13 @@ export interface RunningWorker {
   readonly files: readonly string[];
   /** Drains: takes no new work, waits for running steps up to `drainMs`, then ends the rest. `done` resolves with 0. */
   stop(): Promise<void>;
+  /** The same without waiting, also during a drain. */
+  cut(): Promise<void>;
   /** Resolves with the exit code when the worker has ended or was stopped. */
   readonly done: Promise<number>;
   /** The error that ended the worker, if any. */
   readonly failure: () => TriadError | undefined;
 }
-
-/** Default of `drainMs`. Steps that take longer start again on another worker, in the same attempt. */
-export const DRAIN_MS = 10_000;
 
 /** Starts a worker. Resolves when its team is loaded and its cluster found. @throws TriadError with a one-line message for the user */
 export async function runWorker(options: WorkerOptions): Promise<RunningWorker> {
@@ -176,6 +175,7 @@ function running(
       stopping ??= session.drain(drainMs).then(() => finish(0));
       return stopping;
     },
+    cut: () => ending ?? session.drain(0).then(() => finish(0)),
   };
 }
 

@@ -90,6 +90,7 @@ const CONFIG_KEYS: ReadonlySet<string> = new Set([
   "keyTtl",
   "holdLevel",
   "queueWait",
+  "drain",
 ]);
 
 /** The default export of triad.config.ts in `folder`; empty if there is no such file. Loading the file runs the operator's code. */

@@ -144,12 +144,14 @@ function addClusterCommands(program: Command, done: Done): void {
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
     .option("--hold-level", "don't raise the feature level, so that you can still return to the previous version; see `triad level`")
     .option("--queue-wait <time>", "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)")
+    .option("--drain <time>", "time that a worker's running steps get to finish in `scale` and `restart`, such as 5m (default: 10s)")
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
     .action(async (options) => done(await (await import("./commands/up.ts")).runUp(options)));
   program
     .command("down")
     .description("stop the cluster that `triad up` started, with all its processes; workers drain first")
+    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: 10s)")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (options) => done(await (await import("./commands/down.ts")).runDown(options)));
@@ -174,6 +176,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .command("restart")
     .description("restart processes one at a time while work continues, for example after an upgrade")
     .argument("[names...]", "processes to restart, such as c2 or w1 (default: all coordinators, then all workers)")
+    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (names: readonly string[], options) => done(await (await import("./commands/restart.ts")).runRestart(names, options)));
@@ -193,6 +196,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .command("workers")
     .description("run N workers; removed ones drain first")
     .argument("<n>", "number of workers")
+    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (count: string, options) => done(await (await import("./commands/scale-workers.ts")).runScaleWorkers(count, options)));

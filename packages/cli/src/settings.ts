@@ -92,6 +92,9 @@ export const queueWait: Setting<number, undefined> = optional({
   parse: parseDurationMs,
 });
 
+/** How long the running steps of a leaving worker may take. */
+export const drain: Setting<number, undefined> = optional({ flag: "--drain", env: "TRIAD_DRAIN", key: "drain", parse: parseDurationMs });
+
 /** `1` and `0` come from environment variables; a flag without a value arrives as `true`. */
 export function parseSwitch(word: string): Parsed<boolean> {
   const isOn = word === "1" || word === "true";

@@ -15,7 +15,16 @@ import { packageVersion } from "../src/version.ts";
 import shop from "../template/team.ts";
 
 const ROOT = resolve(import.meta.dirname, "..", "..", "..");
-const FILES = [".gitignore", "README.md", "package.json", "simulated-model.ts", "team.test.ts", "team.ts", "tsconfig.json"];
+const FILES = [
+  ".gitignore",
+  "README.md",
+  "package.json",
+  "simulated-model.ts",
+  "team.test.ts",
+  "team.ts",
+  "triad.config.ts",
+  "tsconfig.json",
+];
 const { ai, zod } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).dependencies;
 
 let folder = "";

@@ -39,3 +39,8 @@ export function untilStopped(process: SignalledProcess, signals: readonly Signal
     for (const each of signals) process.on(each, hear);
   });
 }
+
+/** By default, the running steps of a worker that is stopped get this time to end. */
+export const DRAIN_MS = 10_000;
+/** Ends a worker's drain now. Unlike a second SIGTERM, it lets the worker tell the cluster what it has cut. */
+export const CUT_SIGNAL = "SIGUSR2";

@@ -25,6 +25,8 @@ export interface ClusterPlan {
   readonly keyTtlMs?: number;
   readonly holdLevel?: boolean;
   readonly queueWaitMs?: number;
+  /** For `scale` and `restart` without a time of their own, and for a worker that gets SIGTERM. */
+  readonly drainMs?: number;
   /** Absolute path of the team file. */
   readonly team: string;
   /** The team version whose code was kept (kept-versions.ts). Absent: the current file is used. */

@@ -29,6 +29,7 @@ export interface UpSettings {
   readonly keyTtl: number | undefined;
   readonly holdLevel: boolean;
   readonly queueWait?: number | undefined;
+  readonly drain?: number | undefined;
   readonly token: string | undefined;
 }
 
@@ -71,6 +72,7 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),
     ...(settings.holdLevel ? { holdLevel: true } : {}),
     ...(settings.queueWait === undefined ? {} : { queueWaitMs: settings.queueWait }),
+    ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
     team: settings.team,
     teamVersion: kept.version,
   };

@@ -5,6 +5,8 @@ import { lightGet } from "../light-get.ts";
 
 /** A coordinator that does not answer within this time counts as not up. The caller asks again. */
 const LOOK_MS = 2_000;
+/** A busy leader may take up to 8 s for a change. */
+const POST_MS = 10_000;
 
 interface Answer {
   readonly status: number | undefined;
@@ -33,11 +35,21 @@ export const membersView = (base: string, token: string | undefined): Promise<Cl
 
 /** Asks for a higher feature level. The caller sees in the cluster's view whether it rose. */
 export async function askToRaise(base: string, token: string | undefined): Promise<void> {
+  await post(`${base}/v1/cluster/level`, token);
+}
+
+/** True if the cluster has accepted it. */
+export const askToDrain = (base: string, token: string | undefined, worker: string): Promise<boolean> =>
+  post(`${base}/v1/workers/${worker}/drain`, token);
+
+async function post(url: string, token: string | undefined): Promise<boolean> {
   const headers = { "content-type": "application/json", ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
   try {
-    await (await fetch(`${base}/v1/cluster/level`, { method: "POST", headers, body: "{}", signal: AbortSignal.timeout(LOOK_MS) })).text();
+    const response = await fetch(url, { method: "POST", headers, body: "{}", signal: AbortSignal.timeout(POST_MS) });
+    await response.text();
+    return response.ok;
   } catch {
-    // no answer in time, as for any other question here
+    return false; // no answer in time, as for any other question here
   }
 }
 

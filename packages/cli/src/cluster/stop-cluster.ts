@@ -6,12 +6,13 @@
  * D2: workers drain while the coordinators and NATS still run.
  */
 import { existsSync, realpathSync } from "node:fs";
-import { TriadError } from "@triad/protocol/words";
+import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { findByEnvironment, isAlive, type ProcessIdentity, signal, variableOf } from "../processes/process-identity.ts";
 import { type ChildKind, STOP_MS, STOP_ORDER } from "../supervisor/child-spec.ts";
 import { readState } from "../supervisor/state-file.ts";
 import { CLUSTER_MARK, FOLDER_MARK, ROLE_MARK, type Role } from "./cluster-children.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
+import { awaitDrain } from "./drain.ts";
 
 /** The sum of the supervisor's own limits for each kind of process, plus time to see it end. */
 const SUPERVISOR_MS: number = STOP_ORDER.reduce((sum, kind) => sum + STOP_MS[kind], 0) + 3_000;
@@ -62,24 +63,28 @@ function isRole(text: string): text is Role {
   return text === "supervisor" || STOP_ORDER.some((kind) => kind === text);
 }
 
-/** Returns how many processes were ended. `say` is told what is being waited for. */
-export async function stopCluster(files: ClusterFiles, say: (line: string) => void): Promise<number> {
+/** Returns how many processes were ended. `say` is told what is being waited for, and `onCut` how many steps were cut. */
+export async function stopCluster(files: ClusterFiles, say: (line: string) => void, onCut?: (steps: number) => void): Promise<number> {
   const ended = new Set<number>();
   const remember = (processes: readonly RunningProcess[]): void => {
     for (const { pid } of processes) ended.add(pid);
   };
   const running = runningProcesses(files);
   remember(running);
-  await stopSupervisor(running, say);
+  const isSupervised = running.some(({ role }) => role === "supervisor");
+  const workers = running.filter(({ role }) => role === "worker" && isSupervised);
+  // The supervisor tells the workers to drain. Their own time for that may be longer.
+  let [cut] = await Promise.all([awaitDrain(workers, { files, drainMs: DRAIN_MS, say }), stopSupervisor(running, say)]);
   for (let sweep = 0; sweep < SWEEPS_MAX; sweep++) {
     const left = runningProcesses(files);
     if (left.length === 0) break;
     remember(left);
-    await stopOrphans(left, say);
+    cut += await stopOrphans(files, left, say);
   }
   const left = runningProcesses(files);
   if (left.length > 0) throw new Error(`processes ${left.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
   files.removeRunFiles();
+  onCut?.(cut);
   return ended.size;
 }
 
@@ -93,7 +98,8 @@ async function stopSupervisor(running: readonly RunningProcess[], say: (line: st
 }
 
 /** D2. Processes without a role (started by an agent, for example) end last. */
-async function stopOrphans(left: readonly RunningProcess[], say: (line: string) => void): Promise<void> {
+async function stopOrphans(files: ClusterFiles, left: readonly RunningProcess[], say: (line: string) => void): Promise<number> {
+  let cut = 0;
   await end(
     left.filter(({ role }) => role === "supervisor"),
     0,
@@ -103,8 +109,11 @@ async function stopOrphans(left: readonly RunningProcess[], say: (line: string) 
     if (some.length === 0) continue;
     say(`stopping ${some.length} ${kind === "" ? "other" : kind} process${some.length === 1 ? "" : "es"} without a supervisor`);
     for (const one of some) signal(one, "SIGCONT");
+    const draining = kind === "worker" ? awaitDrain(some, { files, drainMs: DRAIN_MS, say }) : 0;
     await end(some, orphanMs(kind));
+    cut += await draining;
   }
+  return cut;
 }
 
 function orphanMs(kind: ChildKind | ""): number {

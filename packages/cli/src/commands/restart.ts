@@ -2,30 +2,36 @@
  * `triad restart`: restarts the cluster's processes one by one and waits for each replacement, while work continues. This is how you upgrade: install the new
  * version's files first, and every restarted process runs them.
  */
-import { SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
+import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
+import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
 import { clusterView, coordinatorReady } from "../cluster/readiness.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json } from "../output.ts";
 import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
-import { type Say, withProgress } from "../progress.ts";
-import { dataDir } from "../settings.ts";
+import { withProgress } from "../progress.ts";
+import { dataDir, drain } from "../settings.ts";
 import { type ChildState, readState } from "../supervisor/state-file.ts";
 
-/** A drain takes up to 13 s, and a start with a large state takes longer. */
+/** Without the time of a drain. A start with a large state takes long. */
 const REPLACE_MS_MAX = 120_000;
 const POLL_MS = 100;
 
 interface Restarted {
   readonly name: string;
   readonly pid: number;
+  /** The steps that the process before it had to cut. */
+  readonly cut: number;
 }
 
-export async function runRestart(names: readonly string[], flags: { readonly dataDir?: string; readonly json?: boolean }): Promise<number> {
+export async function runRestart(
+  names: readonly string[],
+  flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean },
+): Promise<number> {
   const { json: asJson, ...given } = flags;
-  const settings = resolveSettings({ dataDir }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings({ dataDir, drain }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
   const files = new ClusterFiles(settings.dataDir);
   const children = childrenOf(files);
   const unknown = names.filter((name) => !children.some((child) => child.name === name));
@@ -36,12 +42,15 @@ export async function runRestart(names: readonly string[], flags: { readonly dat
   const chosen = names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
   const plan = readPlan(files);
   await assertServed(plan);
+  const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
   const restarted = await withProgress(`restarting ${chosen.length} processes, one at a time`, async (say) => {
     const done: Restarted[] = [];
-    for (const child of await inOrder(chosen, plan)) done.push(await replace(child, files, plan, say));
+    for (const child of await inOrder(chosen, plan)) done.push(await replace(child, plan, { files, drainMs, say }));
     return done;
   });
-  if (asJson === true) json({ restarted });
+  const cut = restarted.reduce((sum, one) => sum + one.cut, 0);
+  noteCut(cut, drainMs);
+  if (asJson === true) json({ restarted: restarted.map(({ name, pid }) => ({ name, pid })), cut });
   else data(`restarted ${restarted.map(({ name, pid }) => `${name} (${pid})`).join(", ")}`);
   return EXIT.done;
 }
@@ -52,7 +61,7 @@ function childrenOf(files: ClusterFiles): readonly ChildState[] {
   if (state === undefined || !isAlive(state.supervisor)) {
     throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no cluster started by \`triad up\` is running in ${files.dataDir}`);
   }
-  return state.children.filter(({ kind, stopping }) => kind !== "nats" && !stopping);
+  return state.children.filter(({ kind, stopping, surplus }) => kind !== "nats" && !stopping && surplus !== true);
 }
 
 /** A process of this version would not work with the others, so none is stopped. */
@@ -73,17 +82,20 @@ async function inOrder(children: readonly ChildState[], plan: ClusterPlan): Prom
   return children.toSorted((a, b) => rank(a) - rank(b));
 }
 
-async function replace(child: ChildState, files: ClusterFiles, plan: ClusterPlan, say: Say): Promise<Restarted> {
-  const until = performance.now() + REPLACE_MS_MAX;
+async function replace(child: ChildState, plan: ClusterPlan, draining: Draining): Promise<Restarted> {
+  const { files, say } = draining;
   const workers = new Set(
     childrenOf(files).flatMap(({ kind, process }) => (kind === "worker" && process !== undefined ? [process.pid] : [])),
   );
   say(`stopping ${child.name}`);
-  if (child.process !== undefined) signal(child.process, "SIGTERM");
+  let cut = 0;
+  if (child.process !== undefined && child.kind === "worker") cut = await drainWorkers([child.process], draining);
+  else if (child.process !== undefined) signal(child.process, "SIGTERM");
+  const until = performance.now() + REPLACE_MS_MAX;
   for (;;) {
     const started = successorOf(child, childrenOf(files), workers);
     if (started?.process !== undefined && (await isReady(child, started.process, plan)))
-      return { name: started.name, pid: started.process.pid };
+      return { name: started.name, pid: started.process.pid, cut };
     if (performance.now() > until) {
       const message = `${child.name} was not replaced within ${REPLACE_MS_MAX / 1_000} s; the remaining processes were not restarted (log: ${child.logFile})`;
       throw new TriadError("TRIAD_UP_FAILED", message);

@@ -1,27 +1,31 @@
 /** `triad scale workers N`: tells the supervisor, then waits until exactly N workers are up and the removed ones have drained. */
 import { existsSync } from "node:fs";
-import { TriadError } from "@triad/protocol/words";
+import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
+import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, readPlan, writePlan } from "../cluster/plan.ts";
 import { clusterView } from "../cluster/readiness.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json } from "../output.ts";
 import { isAlive, signal } from "../processes/process-identity.ts";
-import { type Say, withProgress } from "../progress.ts";
-import { dataDir, WORKERS_MAX } from "../settings.ts";
+import { withProgress } from "../progress.ts";
+import { dataDir, drain, WORKERS_MAX } from "../settings.ts";
 import { type ChildState, readState } from "../supervisor/state-file.ts";
 import { parseWhole } from "../values.ts";
 
-/** A drain takes up to 13 s, a start a few seconds. */
+/** Without the time of a drain. A start takes a few seconds. */
 const SCALE_MS_MAX = 45_000;
 const POLL_MS = 100;
 
-export async function runScaleWorkers(word: string, flags: { readonly dataDir?: string; readonly json?: boolean }): Promise<number> {
+export async function runScaleWorkers(
+  word: string,
+  flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean },
+): Promise<number> {
   const count = parseWhole(word, 0, WORKERS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale workers: N ${count.problem}`);
   const { json: asJson, ...given } = flags;
-  const settings = resolveSettings({ dataDir }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings({ dataDir, drain }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
   const files = new ClusterFiles(settings.dataDir);
   const state = readState(files.stateFile);
   if (state === undefined || !isAlive(state.supervisor)) {
@@ -30,16 +34,20 @@ export async function runScaleWorkers(word: string, flags: { readonly dataDir?: 
   const plan = { ...readPlan(files), workers: count.value };
   writePlan(files, plan);
   signal(state.supervisor, "SIGHUP");
-  const workers = await withProgress(`scaling to ${count.value} workers`, (say) => settled(files, plan, say));
-  if (asJson === true) json({ workers: workers.map(({ name, process }) => ({ id: name, pid: process?.pid })) });
+  const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
+  const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) => settled(plan, { files, drainMs, say }));
+  noteCut(cut, drainMs);
+  if (asJson === true) json({ workers: workers.map(({ name, process }) => ({ id: name, pid: process?.pid })), cut });
   else
     data(`${workers.length === 1 ? "1 worker is" : `${workers.length} workers are`} up${workers.map(({ name }) => ` ${name}`).join("")}`);
   return EXIT.done;
 }
 
-async function settled(files: ClusterFiles, plan: ClusterPlan, say: Say): Promise<readonly ChildState[]> {
+async function settled(plan: ClusterPlan, leaving: Draining): Promise<{ readonly workers: readonly ChildState[]; readonly cut: number }> {
+  const { files, say } = leaving;
   const token = apiToken();
-  const until = performance.now() + SCALE_MS_MAX;
+  let until = performance.now() + SCALE_MS_MAX;
+  let cut = 0;
   for (;;) {
     const state = readState(files.stateFile);
     if (state === undefined || !existsSync(files.planFile))
@@ -47,10 +55,18 @@ async function settled(files: ClusterFiles, plan: ClusterPlan, say: Say): Promis
     // Excludes workers of a version that is being tried or removed.
     const workers = state.children.filter(({ kind, group }) => kind === "worker" && group === plan.teamVersion);
     const pids = workers.flatMap(({ process }) => (process === undefined ? [] : [process.pid]));
+    const surplus = workers.flatMap((one) =>
+      one.surplus === true && one.process !== undefined && isAlive(one.process) ? [one.process] : [],
+    );
+    // The supervisor lets them go one after the other.
+    if (surplus.length > 0 && workers.filter((one) => one.surplus !== true).length <= plan.workers) {
+      cut += await drainWorkers(surplus, leaving);
+      until = performance.now() + SCALE_MS_MAX;
+    }
     const up = await workersUp(plan, token);
-    const draining = workers.filter(({ stopping }) => stopping).length;
+    const draining = workers.filter((one) => one.stopping || one.surplus === true).length;
     if (workers.length === plan.workers && draining === 0 && pids.length === plan.workers && pids.every((pid) => up.has(pid)))
-      return workers;
+      return { workers, cut };
     // The supervisor follows the latest request. If another command has replaced ours, our number will never be reached.
     const { workers: wanted } = readPlan(files);
     if (wanted !== plan.workers)

@@ -46,7 +46,8 @@ export async function runSupervise(flags: { readonly dataDir: string }): Promise
   const supervisor = new Supervisor({
     stateFile: files.stateFile,
     log,
-    finished: ({ name }) => {
+    finished: ({ name }, wasSurplus) => {
+      if (wasSurplus) return;
       log(`${name} was drained; another worker replaces it if needed`);
       retired.add(name);
       setTimeout(() => reload(), REPLACE_MS);
@@ -136,8 +137,8 @@ function reloadPlan(supervisor: Supervisor, files: ClusterFiles, log: (line: str
 }
 
 /**
- * Starts or drains workers until each version has as many as the plan says. New workers get free ids, and the newest ones are drained first. Workers of
- * versions that the plan does not name are drained.
+ * Starts workers or lets them go, until each version has as many as the plan says. New workers get free ids, and the newest ones go first. So do workers of
+ * versions that the plan does not name. The command that has changed the plan drains them.
  */
 function setWorkers(
   supervisor: Supervisor,
@@ -153,8 +154,8 @@ function setWorkers(
     for (let n = active.length; n < one.workers; n++)
       supervisor.add(workerChild(plan, files, freeWorkerId(new Set([...supervisor.names, ...retired])), one));
     for (const worker of active.slice(one.workers)) {
-      log(`draining ${worker.name}`);
-      supervisor.remove(worker.name).catch((error: unknown) => log(errorLine(error)));
+      log(`${worker.name} is no longer wanted; it stops when it is drained`);
+      supervisor.letGo(worker.name, true);
     }
   }
   for (const { name, group } of all) {

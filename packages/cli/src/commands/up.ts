@@ -1,8 +1,9 @@
 /** `triad up`: checks, starts and watches a cluster, in the background with --detach or in the foreground until Ctrl-C. */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { TriadError } from "@triad/protocol/words";
+import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { addCoordinators } from "../cluster/add-coordinators.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
+import { noteCut } from "../cluster/drain.ts";
 import { keepCode, noteWanted } from "../cluster/kept-versions.ts";
 import { type Launched, launch } from "../cluster/launch.ts";
 import { type ClusterPlan, natsUrlFor } from "../cluster/plan.ts";
@@ -33,6 +34,7 @@ export interface UpFlags {
   readonly keyTtl?: string;
   readonly holdLevel?: boolean;
   readonly queueWait?: string;
+  readonly drain?: string;
   readonly detach?: boolean;
   readonly json?: boolean;
 }
@@ -95,7 +97,9 @@ export async function runUp(flags: UpFlags): Promise<number> {
   note("press Ctrl-C to stop it");
   const how = await followCluster(plan, files, { token, signal: interrupted.signal });
   if (how === "interrupted") {
-    await withProgress("stopping", (say) => stopCluster(files, say));
+    let cut = 0;
+    await withProgress("stopping", (say) => stopCluster(files, say, (steps) => (cut = steps)));
+    noteCut(cut, DRAIN_MS);
     return EXIT.done;
   }
   if (how === "down") return EXIT.done;
@@ -124,9 +128,9 @@ interface Settings extends UpSettings {
 async function settingsOf(flags: UpFlags): Promise<Settings> {
   const { detach: _detach, json: _json, from, ...given } = flags;
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
-  const { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait } = settings;
+  const { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait, drain } = settings;
   const values = resolveSettings(
-    { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait },
+    { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait, drain },
     layers,
   );
   const file = values.team ?? settings.defaultTeamFile();

@@ -6,8 +6,8 @@ import { readKept } from "../cluster/kept-versions.ts";
 import { readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
 import { supervisedExitCodeOf, withFinalExit } from "../exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { defaultTeamFile, host, logLevel, nats, PORT_MAX, team, threads } from "../settings.ts";
-import { parseDurationMs, parsePart, parseWhole } from "../values.ts";
+import { defaultTeamFile, drain, host, logLevel, nats, PORT_MAX, team, threads } from "../settings.ts";
+import { parsePart, parseWhole } from "../values.ts";
 
 export interface WorkerFlags {
   readonly nats?: string;
@@ -23,13 +23,6 @@ export interface WorkerFlags {
 }
 
 const httpHost: Setting<string> = { ...host, flag: "--http-host", env: "TRIAD_WORKER_HOST", key: "workerHost" };
-const drain: Setting<number, undefined> = {
-  flag: "--drain",
-  env: "TRIAD_DRAIN",
-  key: "drain",
-  fallback: undefined,
-  parse: parseDurationMs,
-};
 const httpPort: Setting<number> = {
   flag: "--http-port",
   env: "TRIAD_WORKER_PORT",
@@ -69,8 +62,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     http: { host: settings.httpHost, port: settings.httpPort },
     ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),
-    // A supervisor has its own limit for draining.
-    ...(settings.drain === undefined || isSupervised("worker") ? {} : { drainMs: settings.drain }),
+    ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
     ...(share === undefined ? {} : { share: share.value }),
     ...(kept === undefined ? {} : { code: kept.code }),
   };

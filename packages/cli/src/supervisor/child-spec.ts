@@ -1,4 +1,5 @@
 /** Describes a supervised process: how to start it, and how long it may take to end. Contains nothing specific to Triad's code. */
+import { DRAIN_MS } from "@triad/protocol/words";
 
 /** The order in which kinds are stopped is STOP_ORDER. */
 export type ChildKind = "worker" | "coordinator" | "nats";
@@ -37,5 +38,5 @@ export interface ChildSpec {
   readonly stopMs: number;
 }
 
-/** A worker drains for up to 10 s. The rest is for its last messages and for busy machines. */
-export const STOP_MS: Readonly<Record<ChildKind, number>> = { worker: 13_000, coordinator: 6_000, nats: 4_000 };
+/** When the whole cluster stops, a worker drains for the default time. The rest is for its last messages and for busy machines. */
+export const STOP_MS: Readonly<Record<ChildKind, number>> = { worker: DRAIN_MS + 3_000, coordinator: 6_000, nats: 4_000 };

@@ -14,6 +14,8 @@ export interface ChildState {
   readonly process?: ProcessIdentity;
   /** The child is being stopped on purpose and will not be started again. */
   readonly stopping: boolean;
+  /** There are more of its kind than wanted. It runs until somebody drains it. */
+  readonly surplus?: true;
   readonly starts: number;
   /** Deaths in a row, each before the child had lived long enough to reset the count. */
   readonly deaths: number;

@@ -39,6 +39,7 @@ export class SupervisedChild {
   #phase: Phase = { kind: "ended" };
   #stopping = false;
   #leaving = false;
+  #surplus = false;
   #starts = 0;
   #deaths = 0;
   /** Deaths in a row from causes that a restart does not fix. */
@@ -122,9 +123,10 @@ export class SupervisedChild {
   }
 
   /** C5 */
-  letGo(): void {
+  letGo(isSurplus: boolean = false): void {
     if (this.#leaving || this.#stopping) return;
     this.#leaving = true;
+    this.#surplus = isSurplus;
     if (this.#phase.kind === "waiting") clearTimeout(this.#phase.timer);
     if (this.#phase.kind === "running") this.#changed();
     else this.#finish();
@@ -188,6 +190,7 @@ export class SupervisedChild {
       ...(this.spec.group === undefined ? {} : { group: this.spec.group }),
       ...(identity === undefined ? {} : { process: identity }),
       stopping: this.#stopping,
+      ...(this.#surplus ? { surplus: true as const } : {}),
       starts: this.#starts,
       deaths: this.#deaths,
       ...(this.#lastDeath === undefined ? {} : { lastExit: this.#lastDeath.how, lastDeath: this.#lastDeath.kind }),

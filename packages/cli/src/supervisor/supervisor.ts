@@ -20,7 +20,7 @@ export interface SupervisorOptions {
   readonly stateFile: string;
   readonly timing?: BackOffTiming;
   /** Called after a child finished by itself. It has already been removed. */
-  readonly finished?: (spec: ChildSpec) => void;
+  readonly finished?: (spec: ChildSpec, wasSurplus: boolean) => void;
   readonly log: (line: string) => void;
 }
 
@@ -51,8 +51,8 @@ export class Supervisor {
   }
 
   /** Lets a child finish its work and does not replace it. */
-  letGo(name: string): void {
-    this.#children.get(name)?.letGo();
+  letGo(name: string, isSurplus: boolean = false): void {
+    this.#children.get(name)?.letGo(isSurplus);
   }
 
   /** Stops a child for good and removes it. */
@@ -65,9 +65,10 @@ export class Supervisor {
   }
 
   #forget(spec: ChildSpec): void {
+    const wasSurplus = this.#children.get(spec.name)?.state.surplus === true;
     this.#children.delete(spec.name);
     this.#write();
-    this.#options.finished?.(spec);
+    this.#options.finished?.(spec, wasSurplus);
   }
 
   /** Names in use, including those of children that are still ending. */

@@ -153,7 +153,14 @@ export class WorkerSession {
       if (waitedMs >= withinMs || (pool.isIdle && (told || waitedMs >= TELL_MS))) break;
       await pause(clock, DRAIN_POLL_MS);
     }
-    if (pool.abortAll() > 0) await pause(clock, 2 * DRAIN_POLL_MS);
+    const cut = pool.abortAll();
+    if (cut > 0) {
+      this.options.log.warn(
+        { cut },
+        "running steps were cut, so their open calls are made again; to wait longer, set --drain or TRIAD_DRAIN",
+      );
+      await pause(clock, 2 * DRAIN_POLL_MS);
+    }
     if (this.lastToken > 0) await this.leave();
   }
 

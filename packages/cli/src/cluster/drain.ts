@@ -1,0 +1,85 @@
+/**
+ * The one way in which workers of this machine leave. The cluster gives a worker no more steps, and it ends when those that it runs have ended. A task's next round
+ * goes elsewhere, so a drain lasts one round, not one task. Steps that still run when the time is over are cut, and start again on another worker.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import type { ClusterView } from "@triad/client";
+import { CUT_SIGNAL, DRAIN_MS } from "@triad/protocol/words";
+import { apiToken } from "../configuration.ts";
+import { note } from "../output.ts";
+import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
+import type { Say } from "../progress.ts";
+import { STOP_MS } from "../supervisor/child-spec.ts";
+import type { ClusterFiles } from "./cluster-files.ts";
+import { askToDrain, clusterView } from "./readiness.ts";
+
+const POLL_MS = 25;
+/** How often the cluster is asked for the steps that still run. */
+const LOOK_MS = 250;
+/** How long a worker may take to end after its steps were cut. */
+const END_MS: number = STOP_MS.worker - DRAIN_MS;
+
+export interface Draining {
+  readonly files: ClusterFiles;
+  readonly drainMs: number;
+  readonly say: Say;
+}
+
+async function firstView(files: ClusterFiles): Promise<{ readonly http: string; readonly view: ClusterView } | undefined> {
+  for (const { http } of files.readIdentity()?.coordinators ?? []) {
+    const view = await clusterView(http, apiToken());
+    if (view !== undefined) return { http, view };
+  }
+  return undefined;
+}
+
+const shownAs = (view: ClusterView | undefined, { pid }: ProcessIdentity): ClusterView["workers"][number] | undefined =>
+  view?.workers.find((worker) => worker.pid === pid && worker.state !== "down");
+
+/** Resolves with the number of cut steps when all these workers have ended. */
+export async function drainWorkers(workers: readonly ProcessIdentity[], draining: Draining): Promise<number> {
+  const { http = "", view } = (await firstView(draining.files)) ?? {};
+  for (const worker of workers) {
+    const id = shownAs(view, worker)?.id;
+    // A worker that the cluster can't tell drains by itself, within the time that it was started with.
+    if (id === undefined || !(await askToDrain(http, apiToken(), id))) signal(worker, "SIGTERM");
+    signal(worker, "SIGCONT");
+  }
+  return awaitDrain(workers, draining);
+}
+
+/** The same for workers that were told to drain already. */
+export async function awaitDrain(workers: readonly ProcessIdentity[], { files, drainMs, say }: Draining): Promise<number> {
+  const sinceMs = performance.now();
+  let view: ClusterView | undefined;
+  let lookAtMs = sinceMs + LOOK_MS;
+  const busy = (): readonly ClusterView["workers"][number][] => workers.filter(isAlive).flatMap((worker) => shownAs(view, worker) ?? []);
+  const look = async (): Promise<void> => {
+    lookAtMs = Number.POSITIVE_INFINITY;
+    // Without a view, only the number of cut steps is not known. The drain must go on.
+    view = (await firstView(files).catch(() => undefined))?.view ?? view;
+    lookAtMs = performance.now() + LOOK_MS;
+  };
+  while (workers.some(isAlive) && performance.now() - sinceMs < drainMs) {
+    if (performance.now() >= lookAtMs) void look();
+    const lines = busy().flatMap(({ id, inFlight }) => (inFlight === 0 ? [] : [`${id} finishes ${steps(inFlight)}`]));
+    if (lines.length > 0) say(lines.join(", "));
+    await pause(POLL_MS);
+  }
+  const cut = busy().reduce((sum, { inFlight }) => sum + inFlight, 0);
+  for (const name of [CUT_SIGNAL, "SIGKILL"] as const) {
+    for (const worker of workers) signal(worker, name);
+    for (const untilMs = performance.now() + END_MS; workers.some(isAlive) && performance.now() < untilMs; ) await pause(POLL_MS);
+  }
+  return cut;
+}
+
+const steps = (count: number): string => (count === 1 ? "1 step" : `${count} steps`);
+
+export function noteCut(cut: number, drainMs: number): void {
+  if (cut === 0) return;
+  note(
+    `warning: cut ${steps(cut)} after ${drainMs / 1_000} s. Their open calls are made again, and a model's provider may bill both. ` +
+      "To wait longer, give --drain, such as --drain 5m",
+  );
+}
