@@ -1,0 +1,79 @@
+/** Measures how a cluster grows, shrinks and bears overload, with agents of 50 rounds and a simulated model that takes seconds. Exits with 1 if a target is missed. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { freePorts, TestCluster } from "@triad/testkit";
+import { SimulatedModel } from "./agents/simulated-model.ts";
+import { Jobs } from "./elastic/jobs.ts";
+import { deletion, killedLeader, overload, type Row, scaleDown, scaleUp, type Trial } from "./elastic/trials.ts";
+import { describeMachine } from "./shared/machine.ts";
+
+const HELP = `bench elastic [options]
+
+  --think SECONDS    mean time of a call of the simulated model (default: 2)
+  --tasks N          tasks while workers come and go, and the first load (default: 30)
+  --long N           rounds of the task that is deleted (default: 10000)
+  --seconds SECONDS  how long each load is measured (default: 20)
+  --json FILE        also write the table as JSON
+`;
+
+function optionsOf() {
+  const number = (fallback: string) => ({ type: "string", default: fallback }) as const;
+  const numbers = { think: number("2"), tasks: number("30"), long: number("10000"), seconds: number("20") };
+  const { values } = parseArgs({ options: { ...numbers, json: { type: "string" }, help: { type: "boolean" } } });
+  const positive = (name: keyof typeof numbers): number => {
+    const value = Number(values[name]);
+    if (Number.isFinite(value) && value > 0) return value;
+    throw new Error(`--${name} must be a number above 0`);
+  };
+  const sizes = { tasks: Math.ceil(positive("tasks")), longRounds: Math.ceil(positive("long")) };
+  return { help: values.help, json: values.json, ...sizes, thinkMs: 1_000 * positive("think"), measureMs: 1_000 * positive("seconds") };
+}
+
+async function measure(settings: Omit<Trial, "cluster" | "jobs" | "say">): Promise<readonly Row[]> {
+  using model = new SimulatedModel();
+  const jobs = new Jobs();
+  model.script = jobs.script;
+  const env = { BENCH_MODEL_URL: await model.listen(await freePorts(1)) };
+  await using cluster = await TestCluster.start({ team: join(import.meta.dirname, "teams/elastic.ts"), workers: 1, env });
+  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  // The cluster runs detached, so a signal must not end this process before it.
+  const stopped = new Promise<never>((_resolve, reject) => {
+    for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => reject(new Error("interrupted")));
+  });
+  const rows: Row[] = [];
+  for (const trial of [scaleUp, scaleDown, deletion, overload, killedLeader]) {
+    const row = await Promise.race([trial({ ...settings, cluster, jobs, say }), model.failed, stopped]);
+    say(`${row.what}: ${row.measured}`);
+    rows.push(row);
+  }
+  return rows;
+}
+
+/** Returns the exit code. */
+async function main(): Promise<number> {
+  let options: ReturnType<typeof optionsOf>;
+  try {
+    options = optionsOf();
+  } catch (error) {
+    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${HELP}`);
+    return 2;
+  }
+  const { help, json, ...settings } = options;
+  if (help === true) {
+    process.stdout.write(HELP);
+    return 0;
+  }
+  const rows = await measure(settings);
+  const lines = rows.map(({ what, target, measured, isMet }) => `| ${what} | ${target} | ${measured} | ${isMet ? "yes" : "no"} |`);
+  process.stdout.write(`${["| | target | measured | met |", "| --- | --- | --- | --- |", ...lines].join("\n")}\n`);
+  if (json !== undefined) writeFileSync(json, `${JSON.stringify({ machine: describeMachine(), settings, rows }, undefined, 1)}\n`);
+  return rows.every(({ isMet }) => isMet) ? 0 : 1;
+}
+
+const code = await main().catch((error: unknown) => {
+  process.stderr.write(`bench elastic: ${error instanceof Error ? error.message : String(error)}\n`);
+  return 1;
+});
+// A trial that was interrupted still has its timers.
+process.stdout.write("", () => process.exit(code));

@@ -1,0 +1,161 @@
+/** The trials of `bench elastic`. They run in this order on one cluster, which begins with one worker. Each gives one row of the table. */
+import { setTimeout as pause } from "node:timers/promises";
+import { eventually, type TestCluster } from "@triad/testkit";
+import { conversationOf, type Job, type Jobs } from "./jobs.ts";
+
+export interface Trial {
+  readonly cluster: TestCluster;
+  readonly jobs: Jobs;
+  readonly thinkMs: number;
+  /** Tasks while workers come and go. */
+  readonly tasks: number;
+  /** Rounds of the task that is deleted. */
+  readonly longRounds: number;
+  /** How long each load is measured. */
+  readonly measureMs: number;
+  readonly say: (line: string) => void;
+}
+
+export interface Row {
+  readonly what: string;
+  readonly target: string;
+  readonly measured: string;
+  readonly isMet: boolean;
+}
+
+const ROUNDS = 50;
+const HOUR_MS = 3_600_000;
+/** The load is doubled until the rounds per second grow by less than this. */
+const GAIN_MIN = 1.15;
+
+async function triad({ cluster }: Trial, ...args: readonly string[]): Promise<{ readonly cut?: number }> {
+  const { code, stdout, stderr } = await cluster.cli([...args, "--data-dir", cluster.dataDir, "--json"], HOUR_MS);
+  if (code !== 0) throw new Error(`triad ${args.join(" ")} failed: ${stderr}`);
+  return JSON.parse(stdout) as { readonly cut?: number };
+}
+
+const until = (what: string, isSo: () => boolean): Promise<unknown> => eventually(what, isSo, { withinMs: HOUR_MS });
+
+/** Keeps this many tasks open while `work` runs. */
+async function underLoad<T>({ cluster, jobs, thinkMs }: Trial, count: number, work: () => Promise<T>): Promise<T> {
+  const fill = (): Promise<unknown> => jobs.submit(cluster, Math.max(0, count - jobs.open.length), ROUNDS, thinkMs);
+  let isOver = false;
+  await fill();
+  const filling = async (): Promise<void> => {
+    for (; !isOver; await pause(thinkMs / 2)) await fill();
+  };
+  const [result] = await Promise.all([work().finally(() => (isOver = true)), filling()]);
+  return result;
+}
+
+export async function scaleUp(trial: Trial): Promise<Row> {
+  const { cluster, jobs, tasks, thinkMs } = trial;
+  const own = await jobs.submit(cluster, tasks, ROUNDS, thinkMs);
+  await until("all tasks have begun", () => own.every(({ asked }) => asked > 1));
+  await triad(trial, "scale", "workers", "3");
+  const before = new Map(own.map((job) => [job, job.asked]));
+  const counts = new Map<number, number>();
+  const since = (job: Job): number => job.asked - (before.get(job) ?? 0);
+  jobs.onRound = (job, worker) => {
+    if (since(job) >= 8 && since(job) <= 10) counts.set(worker, (counts.get(worker) ?? 0) + 1);
+  };
+  await until("each task has made 10 rounds", () => own.every((job) => since(job) >= 10 || job.isAnswered));
+  const sum = [...counts.values()].reduce((a, b) => a + b, 0);
+  const shares = [...counts.values(), 0, 0, 0].slice(0, 3).map((count) => count / sum);
+  return {
+    what: "from 1 worker to 3",
+    target: "within 10 rounds of each task, each worker has at least a fifth of the rounds",
+    measured: `rounds 8 to 10: ${shares.map((share) => `${Math.round(100 * share)} %`).join(", ")}`,
+    isMet: shares.every((share) => share >= 0.2),
+  };
+}
+
+export function scaleDown(trial: Trial): Promise<Row> {
+  const { jobs } = trial;
+  return underLoad(trial, trial.tasks, async () => {
+    const before = jobs.repeated;
+    const { cut: byScale = 0 } = await triad(trial, "scale", "workers", "1", "--drain", "5m");
+    const { cut: byRestart = 0 } = await triad(trial, "restart", "--drain", "5m");
+    const begun = jobs.open.map((job) => [job, job.asked] as const);
+    await until("each task has gone on", () => begun.every(([job, asked]) => job.asked > asked || job.isAnswered));
+    const [cut, twice] = [byScale + byRestart, jobs.repeated - before];
+    return {
+      what: "from 3 workers to 1, and `triad restart`, with a drain of 5 minutes",
+      target: "no model call is cut or made twice",
+      measured: `${cut} cut, ${twice} twice`,
+      isMet: cut + twice === 0,
+    };
+  });
+}
+
+/** Another task makes rounds without a pause meanwhile. Its longest round is the stall. */
+export async function deletion(trial: Trial): Promise<Row> {
+  const { cluster, jobs, longRounds } = trial;
+  await jobs.finish(cluster);
+  const [long] = (await jobs.submit(cluster, 1, longRounds, 0)) as [Job];
+  await cluster.outcome(long.task, HOUR_MS);
+  const [other] = (await jobs.submit(cluster, 1, Number.POSITIVE_INFINITY, 0)) as [Job];
+  await until("the other task is under way", () => other.asked > 20);
+  const { term } = await cluster.steady();
+  let [lastMs, stallMs] = [performance.now(), 0];
+  jobs.onRound = () => {
+    stallMs = Math.max(stallMs, performance.now() - lastMs);
+    lastMs = performance.now();
+  };
+  const { status } = await cluster.ask("DELETE", `/v1/conversations/${conversationOf(long)}`);
+  if (status >= 300) throw new Error(`the deletion was answered with ${status}`);
+  const { asked } = other;
+  await until("the other task has gone on", () => other.asked > asked + 1);
+  jobs.onRound = () => undefined;
+  await jobs.finish(cluster);
+  const elections = (await cluster.steady()).term - term;
+  return {
+    what: `deleting a task of ${longRounds} rounds`,
+    target: "no election, and other tasks stall for less than 100 ms",
+    measured: `${elections} elections, longest round of another task ${Math.round(stallMs)} ms`,
+    isMet: elections === 0 && stallMs < 100,
+  };
+}
+
+function roundsPerSecond(trial: Trial, count: number): Promise<number> {
+  const { jobs, thinkMs, measureMs, say } = trial;
+  return underLoad(trial, count, async () => {
+    await pause(2 * thinkMs);
+    const [rounds, sinceMs] = [jobs.rounds, performance.now()];
+    await pause(measureMs);
+    const rate = (1_000 * (jobs.rounds - rounds)) / (performance.now() - sinceMs);
+    say(`${count} tasks: ${rate.toFixed(1)} rounds a second`);
+    return rate;
+  });
+}
+
+/** The cluster can carry the tasks that it serves at its best without a wait. Leaves ten times as many open. */
+export async function overload(trial: Trial): Promise<Row> {
+  await triad(trial, "scale", "workers", "2");
+  let best = 0;
+  for (let count = trial.tasks, before = -1; best > before * GAIN_MIN; count *= 2) {
+    before = best;
+    best = Math.max(best, await roundsPerSecond(trial, count));
+  }
+  const count = Math.max(trial.jobs.open.length, Math.ceil((10 * best * trial.thinkMs) / 1_000));
+  const rate = await roundsPerSecond(trial, count);
+  return {
+    what: "rounds a second at 10 times the load that the cluster can carry",
+    target: "at least 0.9 of its best",
+    measured: `${rate.toFixed(1)} with ${count} tasks, ${(rate / best).toFixed(2)} of ${best.toFixed(1)}`,
+    isMet: rate >= 0.9 * best,
+  };
+}
+
+export async function killedLeader({ cluster, jobs }: Trial): Promise<Row> {
+  const [before, open] = [jobs.repeated, jobs.open.length];
+  await cluster.killLeader();
+  const lost = await jobs.finish(cluster);
+  const twice = jobs.repeated - before;
+  return {
+    what: "the leader is killed under that load",
+    target: "no task is lost, and no recorded call is repeated",
+    measured: `${lost} of ${open} tasks lost, ${twice} calls repeated`,
+    isMet: lost + twice === 0,
+  };
+}
