@@ -2,47 +2,15 @@
  * Tests a really full disk: one coordinator's folder is on its own small file system. Its process must end before it confirms anything that it could not write.
  * The others go on, and it comes back when there is space. Needs root, for the mount.
  */
-import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { START_MS } from "../integration/support/orders-cluster.ts";
+import { canMount, SmallDisk } from "../integration/support/small-disk.ts";
 
 const DISK_MIB = 48;
 const FULL = "c3";
-
-/** Whether a file can be mounted as a file system: needs Linux, root and loop devices. */
-function canMount(): boolean {
-  if (process.platform !== "linux" || process.getuid?.() !== 0 || !existsSync("/dev/loop-control")) return false;
-  try {
-    execFileSync("mkfs.ext4", ["-V"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** A small file system in a file. */
-class SmallDisk implements AsyncDisposable {
-  readonly #folder: string = mkdtempSync(join(tmpdir(), "triad-disk-"));
-  readonly path: string = join(this.#folder, "mounted");
-
-  constructor() {
-    const image = join(this.#folder, "disk.img");
-    execFileSync("truncate", ["-s", `${DISK_MIB}M`, image]);
-    execFileSync("mkfs.ext4", ["-q", "-m", "0", image]);
-    mkdirSync(this.path);
-    execFileSync("mount", ["-o", "loop", image, this.path]);
-  }
-
-  /** Fails if a process goes on using the disk. One that is just ending gets time to close its files. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    await eventually("the small disk is unmounted", () => execFileSync("umount", [this.path], { stdio: "pipe" }));
-    rmSync(this.#folder, { recursive: true });
-  }
-}
 
 /** Uses up every free byte. */
 function fill(file: string): void {
@@ -74,7 +42,7 @@ export function diskSuite(shared: () => TestCluster): { release(): Promise<void>
     beforeAll(async () => {
       cluster = shared();
       await cluster.without(FULL, () => {
-        disk = new SmallDisk();
+        disk = new SmallDisk(DISK_MIB);
         const store = join(cluster.dataDir, FULL);
         cpSync(store, disk.path, { recursive: true });
         rmSync(store, { recursive: true });

@@ -16,6 +16,15 @@ import {
 } from "./values.ts";
 
 /** With more coordinators, a majority costs more than it protects. */
+/** Set through the environment only. 0 keeps no reserve. */
+export const diskReserveBytes: Setting<number, undefined> = {
+  flag: "TRIAD_DISK_RESERVE_BYTES",
+  env: "TRIAD_DISK_RESERVE_BYTES",
+  key: "diskReserveBytes",
+  fallback: undefined,
+  parse: (word) => parseWhole(word, 0, 2 ** 50),
+};
+
 export const COORDINATORS_MAX = 9;
 /** Worker processes on this machine. Others can run elsewhere with `triad worker`. */
 export const WORKERS_MAX = 64;

@@ -9,6 +9,7 @@ import { shellWord } from "./shell-word.ts";
 export type HealthState = "ok" | "warn" | "bad";
 
 export interface ClusterFault {
+  /** `copy`: a disk lacks room, for a copy of the state or for new work. */
   readonly key: "majority" | "leader" | "workers" | "down" | "copy" | "crashed" | "lost";
   readonly state: "warn" | "bad";
   readonly title: string;
@@ -98,6 +99,24 @@ function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
   };
 }
 
+/** New work is refused when the cluster could not go on without the coordinators whose disks are full. */
+export function isDiskFull(view: ClusterView): boolean {
+  const voters = votersOf(view);
+  const withRoom = voters.filter((one) => !isDown(one) && one.diskFull !== true);
+  return voters.some(({ diskFull }) => diskFull === true) && withRoom.length * 2 <= voters.length;
+}
+
+function diskFault(view: ClusterView): ClusterFault | undefined {
+  const full = view.coordinators.filter(({ diskFull }) => diskFull === true);
+  if (full.length === 0) return undefined;
+  const state = isDiskFull(view) ? "bad" : "warn";
+  return {
+    ...{ key: "copy", state, title: `The disk is nearly full: ${names(full)}` },
+    what: state === "bad" ? "New tasks and uploads are refused. Running tasks and deletions go on." : "The other coordinators have room.",
+    next: "Enlarge the disk, delete conversations, or shorten the retention.",
+  };
+}
+
 function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
   if (view.workers.some(({ state }) => state === "up")) return undefined;
   const last = view.workers.toSorted((a, b) => (a.downSince ?? "").localeCompare(b.downSince ?? "")).slice(-1);
@@ -124,6 +143,7 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
   const down = downFault(view, now);
   const hasMajority = down?.key !== "majority";
   const noWorker = noWorkerFault(view, now);
+  const disk = diskFault(view);
   const faults: (ClusterFault | undefined)[] = [
     hasMajority ? undefined : down,
     view.leader !== null || !hasMajority
@@ -139,8 +159,9 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
           next: `If it takes longer, they can't reach each other over NATS: run ${command(view, "doctor")}.`,
         },
     noWorker,
+    disk?.state === "bad" ? disk : undefined,
     hasMajority ? down : undefined,
-    copyFault(view),
+    disk?.state === "bad" ? undefined : (disk ?? copyFault(view)),
     noWorker === undefined ? lostWorkerFault(view, now) : undefined,
     crashFault(view, now),
   ];

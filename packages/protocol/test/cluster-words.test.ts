@@ -1,7 +1,7 @@
 /** Each fault of a cluster is told with its time and the next step, and nothing past is told as a present risk. */
 import { describe, expect, it } from "vitest";
 import type { ClusterView, CoordinatorView } from "../src/api-types.ts";
-import { clusterFaults, clusterHealth } from "../src/cluster-words.ts";
+import { clusterFaults, clusterHealth, isDiskFull } from "../src/cluster-words.ts";
 
 const NOW = Date.parse("2026-01-01T12:00:00Z");
 const since = new Date(NOW - 90_000).toISOString();
@@ -80,4 +80,13 @@ describe("the faults of a cluster", () => {
     ]);
     expect(clusterFaults(view, NOW + 3_600_000)).toEqual([]);
   });
+});
+
+it.each([
+  ["one disk is full", [coordinator("c2"), coordinator("c3")], "warn"],
+  ["two disks are full", [coordinator("c2", { diskFull: true }), coordinator("c3")], "bad"],
+  ["one disk is full, and another coordinator is down", [coordinator("c2"), down("c3")], "bad"],
+] as const)("refuses new work only if no majority has room: %s", (_, others, state) => {
+  const view = viewOf([coordinator("c1", { diskFull: true }), ...others]);
+  expect([clusterFaults(view, NOW).find(({ key }) => key === "copy")?.state, isDiskFull(view)]).toEqual([state, state === "bad"]);
 });

@@ -11,7 +11,7 @@ import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
 import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, queueWait, retention } from "../settings.ts";
+import { diskReserveBytes, holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, queueWait, retention } from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
 import { parsePath, parseWhole } from "../values.ts";
 
@@ -92,7 +92,7 @@ const SETTINGS = {
   queueWait,
   mcpModelApproves,
   mcpStrict,
-  chunkGraceMs,
+  chunkGraceMs, diskReserveBytes,
   logSegmentBytes,
   logTailEntries,
   logTailBytes,
@@ -170,6 +170,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),
     holdLevel: settings.holdLevel,
+    diskReserveBytes: settings.diskReserveBytes,
     ...(settings.queueWait === undefined ? {} : { queueWaitMs: settings.queueWait }),
     ...(settings.experiment ? { experiment: true } : {}),
     ...(settings.chunkGraceMs === undefined ? {} : { chunkGraceMs: settings.chunkGraceMs }),

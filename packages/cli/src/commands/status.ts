@@ -14,6 +14,11 @@ function roleOf({ role, learner }: CoordinatorView): string {
   return learner === true ? "learner" : role;
 }
 
+function diskOf({ diskFreeBytes, diskFull }: CoordinatorView): string {
+  const text = diskFreeBytes === undefined ? "—" : `${(diskFreeBytes / 2 ** 30).toFixed(1)} GiB`;
+  return diskFull === true ? styled("red", text) : text;
+}
+
 export async function runStatus(flags: ClusterFlags & { readonly json?: boolean }): Promise<number> {
   const client = await connectCluster(flags);
   const view = await client.cluster();
@@ -34,9 +39,9 @@ export async function runStatus(flags: ClusterFlags & { readonly json?: boolean 
   }
   data(
     table(
-      ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP"],
-      view.coordinators.map((c) => [c.id, roleOf(c), c.term, c.commitIndex, c.appliedIndex, c.pid ?? "—", c.http]),
-      { optional: ["PID", "TERM", "COMMIT"] },
+      ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE"],
+      view.coordinators.map((c) => [c.id, roleOf(c), c.term, c.commitIndex, c.appliedIndex, c.pid ?? "—", c.http, diskOf(c)]),
+      { optional: ["PID", "TERM", "COMMIT", "DISK FREE"] },
     ),
   );
   if (view.workers.length === 0) data(`\nno worker has registered`);

@@ -47,7 +47,7 @@ export interface BatchOptions {
 /** These errors would affect every request, not only one line, so the batch stops. */
 const FATAL: ReadonlySet<ErrorCode> = new Set(["TRIAD_UNAUTHORIZED", "TRIAD_ROUTE_NOT_FOUND", "TRIAD_METHOD_NOT_ALLOWED"]);
 /** The cluster can be reached but is overloaded. */
-const OVERLOAD: ReadonlySet<ErrorCode> = new Set(["TRIAD_OVERLOADED", "TRIAD_QUEUE_FULL"]);
+const OVERLOAD: ReadonlySet<ErrorCode> = new Set(["TRIAD_OVERLOADED", "TRIAD_QUEUE_FULL", "TRIAD_DISK_FULL"]);
 
 type Submitted = { readonly kind: "task"; readonly task: Task } | { readonly kind: "refused"; readonly error: TriadError };
 

@@ -1,8 +1,10 @@
 /** Chooses the store of files, and removes garbage from it every second. */
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Commands } from "../api/requests/commands.ts";
+import type { ClusterKnowledge } from "../leader/cluster-status/cluster-knowledge.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 import type { Replica } from "../leader/replica.ts";
+import { roomOf } from "../log/disk/disk-space.ts";
 import { FileKeeper } from "../log/files/file-keeper.ts";
 import { folderStore } from "../log/files/folder-store.ts";
 import type { ObjectStore } from "../log/files/object-store.ts";
@@ -12,7 +14,12 @@ import type { Parts } from "./parts.ts";
 const PASS_MS = 1_000;
 
 /** Without a named store, the folder of the cluster serves while all coordinators share its machine. */
-export function createFileKeeper({ options, store, objects }: Parts, directory: MemberDirectory, commands: Commands): FileKeeper {
+export function createFileKeeper(
+  { options, store, objects, disk }: Parts,
+  directory: MemberDirectory,
+  commands: Commands,
+  knowledge: ClusterKnowledge,
+): FileKeeper {
   const chosen = (): ObjectStore => {
     if (objects !== undefined) return objects;
     const hosts = new Set(directory.members.map(({ http }) => URL.parse(http)?.hostname));
@@ -21,7 +28,9 @@ export function createFileKeeper({ options, store, objects }: Parts, directory: 
       "These coordinators share no folder for files. Start each with TRIAD_FILES=s3://BUCKET, or with a folder that all of them mount.";
     throw new TriadError("TRIAD_NOT_AVAILABLE", why);
   };
-  return new FileKeeper({ self: options.id, state: store.history, store: chosen, write: (command) => commands.write(command) });
+  // The folder of the cluster lies on this coordinator's disk, which one upload could fill between two heartbeats.
+  const isDiskFull = (): boolean => (objects === undefined && roomOf(disk.measure()) < 0) || knowledge.isDiskFull(disk.status.isFull);
+  return new FileKeeper({ isDiskFull, self: options.id, state: store.history, store: chosen, write: (command) => commands.write(command) });
 }
 
 /** Returns the function that stops it. */

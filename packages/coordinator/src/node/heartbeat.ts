@@ -69,7 +69,7 @@ export function runHeartbeat(ports: HeartbeatPorts): () => void {
 
 /** Connects the heartbeat to the parts of a coordinator. */
 export function startHeartbeat(
-  { options, metrics, clock, store, dataDir, onFatal, seek }: Parts,
+  { options, metrics, clock, store, dataDir, disk, onFatal, seek }: Parts,
   replica: Replica,
   driver: RaftDriver,
   knowledge: ClusterKnowledge,
@@ -91,6 +91,7 @@ export function startHeartbeat(
       if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(tripleBytes(store));
       weighedIndex = appliedIndex;
       noteLog(metrics, dataDir.log);
+      metrics.disk.measured(disk.measure());
       history.pass().catch(onFatal);
     },
     checkpoints: () => replica.checkpoints,

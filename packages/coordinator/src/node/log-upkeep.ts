@@ -32,6 +32,7 @@ export interface LogUpkeepParts {
   readonly clock: NodeClock;
   readonly metrics: Metrics;
   readonly wal: WriteAheadLog;
+  readonly disk: { readonly totalBytes: number };
   readonly store: StateStore;
   /** A separate connection; see nats/snapshot-bus.ts. */
   readonly link: NatsLink;
@@ -106,10 +107,12 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
     install: (snapshot) => install(parts, snapshot),
   });
   wal.useSnapshots(() => images.latest());
+  // On a small disk, the tail alone could leave no room for new work.
+  const tailBytes = Math.min(RETENTION_DEFAULT.tailBytes, Math.floor(parts.disk.totalBytes / 8) || Number.POSITIVE_INFINITY);
   const keeper = new LogKeeper({
     log: wal,
     clock,
-    retention: { ...RETENTION_DEFAULT, ...options.logRetention },
+    retention: { ...RETENTION_DEFAULT, tailBytes, ...options.logRetention },
     durableIndex: () => store.durableIndex,
     peers: () => running().peers(),
     heldIndex: () => carrier.heldIndex,

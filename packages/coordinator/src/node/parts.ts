@@ -4,6 +4,7 @@ import type { Metrics } from "../api/metrics/metrics.ts";
 import type { CoordinatorOptions } from "../config.ts";
 import type { ModelGate } from "../leader/model-gate.ts";
 import type { DataDir } from "../log/disk/data-dir.ts";
+import type { DiskSpace } from "../log/disk/disk-space.ts";
 import type { StateStore } from "../log/disk/state-store.ts";
 import type { ObjectStore } from "../log/files/object-store.ts";
 import type { Links } from "../nats/links.ts";
@@ -18,6 +19,7 @@ export interface Parts extends Links {
   readonly metrics: Metrics;
   readonly dataDir: DataDir;
   readonly store: StateStore;
+  readonly disk: DiskSpace;
   readonly gate: ModelGate;
   /** The store of files that the operator has named. */
   readonly objects: ObjectStore | undefined;

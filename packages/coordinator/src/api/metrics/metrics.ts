@@ -12,6 +12,7 @@ import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
 import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
+import { DiskMetrics } from "./disk-metrics.ts";
 import { measureProcess } from "./event-loop-lag.ts";
 import { ScoreMetrics } from "./score-metrics.ts";
 
@@ -122,6 +123,7 @@ export class Metrics {
     registers: [this.registry],
   });
 
+  readonly disk: DiskMetrics = new DiskMetrics(this.registry);
   readonly scores: ScoreMetrics = new ScoreMetrics(this.registry, FROM_LOG);
 
   readonly routeDecisions: AgentCounter<"reason">;

@@ -4,6 +4,7 @@
  * must stop.
  */
 import type { ClusterView, CoordinatorStatus, CoordinatorView, HealthView, Heartbeat, LevelStatus } from "@triad/protocol";
+import { isDiskFull } from "@triad/protocol/words";
 import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
@@ -131,6 +132,13 @@ export class ClusterKnowledge {
     });
   }
 
+  /** Whether new work must be refused. It is asked for each new task, so the usual answer needs no view. */
+  isDiskFull(ownIsFull: boolean): boolean {
+    let isAnyFull = ownIsFull;
+    for (const { status } of this.heard.values()) isAnyFull ||= status.disk?.isFull === true;
+    return isAnyFull && isDiskFull(this.view());
+  }
+
   view(): ClusterView {
     const nowMs = this.ports.clock.monotonicMs();
     const own = this.ports.own();
@@ -162,6 +170,7 @@ export class ClusterKnowledge {
     const isFresh = heard !== undefined && nowMs - atMs <= STATUS_FRESH_MS;
     const role = !isFresh ? "down" : peer.id === leader ? "leader" : status?.role === "leader" ? "follower" : (status?.role ?? "down");
     const { startedAt, crashed = false, log, copyProblem } = status?.run ?? {};
+    const disk = isFresh ? status?.disk : undefined;
     return {
       id: peer.id,
       pid: status?.pid ?? null,
@@ -176,6 +185,7 @@ export class ClusterKnowledge {
       ...(startedAt === undefined ? {} : { startedAt: iso(startedAt) }),
       ...(crashed ? { crashed } : {}),
       ...(copyProblem === undefined || !isFresh ? {} : { copyProblem }),
+      ...(disk === undefined ? {} : { diskFreeBytes: disk.freeBytes, ...(disk.isFull ? { diskFull: true } : {}) }),
       ...(log === undefined ? {} : { log }),
       ...(isFresh ? {} : { downSince: iso(this.ports.clock.wallMs() - (nowMs - atMs)) }),
     };

@@ -15,3 +15,20 @@ export function openDatabase(path: string, readOnly = false, noSync = false): Da
   const overlappingSync = false;
   return open({ path, encoding: "binary", keyEncoder: STATE_KEYS, mapSize: MAP_BYTES, noSubdir: false, overlappingSync, readOnly, noSync });
 }
+
+interface TreeStats {
+  readonly treeBranchPageCount: number;
+  readonly treeLeafPageCount: number;
+  readonly overflowPages: number;
+}
+
+/** The pages up to the last one that was ever used, and those among them that belong to no tree. */
+export function sizesOf(db: Database): { readonly stateBytes: number; readonly stateFreeBytes: number } {
+  const stats = db.getStats() as TreeStats & { readonly free: TreeStats; readonly pageSize: number; readonly lastPageNumber: number };
+  const pagesOf = (tree: TreeStats): number => tree.treeBranchPageCount + tree.treeLeafPageCount + tree.overflowPages;
+  const [all, metaPages] = [stats.lastPageNumber + 1, 2];
+  return {
+    stateBytes: all * stats.pageSize,
+    stateFreeBytes: Math.max(0, all - metaPages - pagesOf(stats) - pagesOf(stats.free)) * stats.pageSize,
+  };
+}

@@ -59,7 +59,14 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
         querystring: z.strictObject({ name: z.exactOptional(z.string().max(4_096)).describe("Such as `parcel.jpg`."), space: spaceQuery }),
         response: {
           201: jsonAnswer("It is stored. The same bytes always get the same id.", fileView),
-          ...errorAnswers(...ERRORS, "TRIAD_FILE_TOO_LARGE", "TRIAD_FILES_FULL", "TRIAD_UNSUPPORTED_MEDIA_TYPE", "TRIAD_UNKNOWN_OUTCOME"),
+          ...errorAnswers(
+            ...ERRORS,
+            "TRIAD_FILE_TOO_LARGE",
+            "TRIAD_FILES_FULL",
+            "TRIAD_DISK_FULL",
+            "TRIAD_UNSUPPORTED_MEDIA_TYPE",
+            "TRIAD_UNKNOWN_OUTCOME",
+          ),
         },
       },
       handler: async (request, reply) => {
@@ -68,7 +75,14 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
         allowSlowBody(raw);
         // After a refusal, the connection must stay open for the answer.
         const bytes = freedAfterUse(raw.iterator({ destroyOnReturn: false }));
-        return reply.code(201).send(await needed(files).add({ space: caller.space || (query.space ?? ""), name: query.name ?? "", bytes }));
+        try {
+          return reply
+            .code(201)
+            .send(await needed(files).add({ space: caller.space || (query.space ?? ""), name: query.name ?? "", bytes }));
+        } finally {
+          // A body that is half read would keep its connection open, and the coordinator from stopping.
+          raw.resume();
+        }
       },
     });
   });

@@ -149,6 +149,8 @@ export const coordinatorView = z.object({
   learner: optional(z.literal(true).describe("It is still catching up and does not vote yet.")),
   startedAt: optional(time).describe("When its process started."),
   crashed: optional(z.literal(true).describe("Its process before this one ended without being stopped.")),
+  diskFreeBytes: optional(z.number().int()).describe("Free space on the disk of its data folder."),
+  diskFull: optional(z.literal(true)).describe("That disk is below its reserve."),
   copyProblem: optional(z.string()).describe("Why it can't copy its state for a coordinator that was away for long."),
   log: optional(z.string()).describe("The file with its log, on its own machine."),
   downSince: optional(time).describe("If it is down: since when this coordinator has not heard from it."),
