@@ -382,6 +382,12 @@ describe("the manifests for Kubernetes", () => {
       return set?.spec?.template?.spec.containers[0]?.env?.find((one) => one.name === "TRIAD_BOOTSTRAP")?.value;
     };
     expect([bootstrap("cluster"), bootstrap("first-start")]).toEqual(["0", "1"]);
+    const scaled = built("autoscaling").filter(({ metadata }) => metadata.name === "triad-worker");
+    expect(scaled.find(({ kind }) => kind === "Deployment")?.spec).not.toHaveProperty("replicas");
+    expect(scaled.find(({ kind }) => kind === "HorizontalPodAutoscaler")).toMatchObject({
+      metadata: { namespace: "triad" },
+      spec: { scaleTargetRef: { kind: "Deployment", name: "triad-worker" } },
+    });
     const kinds = built("cluster").map(({ kind }) => kind);
     expect(kinds.length).toBe(resources.length + kustomization.configMapGenerator.length + kustomization.secretGenerator.length);
   });

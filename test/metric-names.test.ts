@@ -5,7 +5,7 @@ import { createMetrics } from "../packages/coordinator/src/api/metrics/metrics.t
 
 /** Metrics that every process counts for itself, so their values may be added. */
 const SAME_AT_BOTH: readonly string[] = ["triad_event_loop_lag_seconds", "triad_frames_dropped_total"];
-const readings = { threads: () => 2, agents: () => 1, stateBytes: () => 512, lagSeconds: () => 0 };
+const readings = { threads: () => 2, agents: () => 1, stateBytes: () => 512, lagSeconds: () => 0, busyRatio: () => 0 };
 
 function helpOf(text: string): ReadonlyMap<string, string> {
   return new Map([...text.matchAll(/^# HELP (triad_\S+) (.*)$/gm)].map(([, name = "", help = ""]) => [name, help]));

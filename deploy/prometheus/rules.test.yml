@@ -94,3 +94,45 @@ tests:
           - { labels: '{alertname="TriadTasksWaitForWorkers"}', value: 1 }
           - { labels: '{alertname="TriadTasksWaitForPeople"}', value: 1 }
           - { labels: '{alertname="TriadTasksFail"}', value: 1 }
+
+  - name: one cell does not hide the outage of another
+    interval: 5s
+    input_series:
+      - { series: 'up{job="triad-coordinator",cluster="well",instance="c1"}', values: 1x60 }
+      - { series: 'triad_raft_is_leader{job="triad-coordinator",cluster="well",instance="c1"}', values: 1x60 }
+      - { series: 'up{job="triad-worker",cluster="well",instance="w1"}', values: 1x60 }
+      - { series: 'up{job="triad-coordinator",cluster="split",instance="c2"}', values: 1x60 }
+      - { series: 'triad_raft_is_leader{job="triad-coordinator",cluster="split",instance="c2"}', values: 0x60 }
+      - { series: 'up{job="triad-worker",cluster="split",instance="w1"}', values: 1x60 }
+      - { series: 'up{job="triad-coordinator",cluster="gone",instance="c3"}', values: 0x60 }
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing",alertname=~"TriadNoLeader|TriadNoWorker"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="TriadNoLeader",cluster="split"}', value: 1 }
+          - { labels: '{alertname="TriadNoLeader",cluster="gone"}', value: 1 }
+          - { labels: '{alertname="TriadNoWorker",cluster="gone"}', value: 1 }
+
+  - name: each limit of the capacity has its alert, and a disk that has stopped growing has none
+    interval: 1m
+    input_series:
+      - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}', values: 1x90 }
+      - { series: 'up{job="triad-worker",instance="w1"}', values: 1x90 }
+      - { series: 'triad_worker_busy_ratio{job="triad-worker",instance="w1"}', values: 0.5x30 0.9x60 }
+      - { series: 'triad_leader_queue_seconds{job="triad-coordinator",instance="c1"}', values: 0.1x30 0.4x60 }
+      - { series: 'triad_model_calls_waiting{job="triad-coordinator",instance="c1",model="m"}', values: _x30 7x60 }
+      - { series: 'triad_files_stuck{job="triad-coordinator",instance="c1"}', values: 0x30 1x60 }
+      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c1"}', values: 10000-10x90 }
+      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c2"}', values: 10000-100x5 9500x85 }
+      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c3"}', values: _x80 -5x10 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 29m, exp_samples: [] }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 85m
+        exp_samples:
+          - { labels: '{alertname="TriadWorkersBusy"}', value: 1 }
+          - { labels: '{alertname="TriadLeaderBehind"}', value: 1 }
+          - { labels: '{alertname="TriadModelLimitReached"}', value: 1 }
+          - { labels: '{alertname="TriadFilesStuck"}', value: 1 }
+          - { labels: '{alertname="TriadDiskFillsUp",instance="c1"}', value: 1 }
+          - { labels: '{alertname="TriadDiskFull",instance="c3"}', value: 1 }

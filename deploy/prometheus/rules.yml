@@ -1,9 +1,13 @@
 # Alerts for a Triad cluster. docs/operations.md says what to do about each. Tests: `promtool test rules deploy/prometheus/rules.test.yml`.
+# Each alert is judged for each value of the label `cluster`, so one cell can't hide the outage of another. A single cluster needs no such label.
 groups:
   - name: triad-cluster
     rules:
       - alert: TriadNoLeader
-        expr: (sum(triad_raft_is_leader{job="triad-coordinator"}) or vector(0)) == 0
+        expr: |
+          sum by (cluster) (triad_raft_is_leader{job="triad-coordinator"}) == 0
+          or (0 * count by (cluster) (up{job="triad-coordinator"}) unless on (cluster) triad_raft_is_leader{job="triad-coordinator"})
+          or (vector(0) unless on () (up{job="triad-coordinator"} or triad_raft_is_leader{job="triad-coordinator"}))
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -31,7 +35,7 @@ groups:
           description: The cluster follows the clocks of the other coordinators. If a second one is wrong, deadlines and retention are too. Run NTP on the machine.
       - alert: TriadFencedWrites
         # Every coordinator counts the same log, so take the maximum, not the sum.
-        expr: max(increase(triad_fenced_writes_total{job="triad-coordinator"}[5m])) > 20
+        expr: max by (cluster) (increase(triad_fenced_writes_total{job="triad-coordinator"}[5m])) > 20
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanize }} results were rejected within 5 minutes because the step belonged to another worker"
@@ -40,14 +44,14 @@ groups:
   - name: triad-latency
     rules:
       - alert: TriadCommitSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(triad_commit_seconds_bucket{job="triad-coordinator"}[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (cluster, le) (rate(triad_commit_seconds_bucket{job="triad-coordinator"}[5m]))) > 0.25
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: A commit takes {{ $value | humanizeDuration }} (99th percentile)
           description: Every hand-off waits for a commit. Check TriadFsyncSlow first, then the event loop lag and NATS.
       - alert: TriadFsyncSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(triad_fsync_seconds_bucket{job="triad-coordinator"}[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(triad_fsync_seconds_bucket{job="triad-coordinator"}[5m]))) > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -70,21 +74,23 @@ groups:
           summary: Worker {{ $labels.instance }} does not answer
           description: Its steps start again on other workers.
       - alert: TriadNoWorker
-        expr: absent(up{job="triad-worker"} == 1)
+        expr: |
+          (count by (cluster) (up{job=~"triad-coordinator|triad-worker"}) unless on (cluster) (up{job="triad-worker"} == 1))
+          or (absent(up{job="triad-worker"}) unless on () up{job="triad-coordinator"})
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: No worker answers
           description: Tasks are accepted, but wait until a worker is up.
       - alert: TriadTasksWaitForWorkers
-        expr: max(triad_tasks_waiting{job="triad-coordinator",for="worker"}) > 50
+        expr: max by (cluster) (triad_tasks_waiting{job="triad-coordinator",for="worker"}) > 50
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} tasks wait for a worker"
           description: Start more workers, or more threads.
       - alert: TriadTasksWaitForPeople
-        expr: max(triad_tasks_waiting{job="triad-coordinator",for="person"}) > 0
+        expr: max by (cluster) (triad_tasks_waiting{job="triad-coordinator",for="person"}) > 0
         for: 10m
         labels: { severity: info }
         annotations:
@@ -93,13 +99,62 @@ groups:
       - alert: TriadTasksFail
         # Calculated per coordinator, because each one counts every task. A coordinator that has just started has seen few tasks, so the highest rate counts.
         expr: |
-          max(
-            sum by (instance) (rate(triad_tasks_total{job="triad-coordinator",status=~"failed|expired"}[5m]))
+          max by (cluster) (
+            sum by (cluster, instance) (rate(triad_tasks_total{job="triad-coordinator",status=~"failed|expired"}[5m]))
             /
-            (sum by (instance) (rate(triad_tasks_total{job="triad-coordinator"}[5m])) > 0)
+            (sum by (cluster, instance) (rate(triad_tasks_total{job="triad-coordinator"}[5m])) > 0)
           ) > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the tasks fail or expire"
           description: triad_steps_total by agent and outcome shows which agents fail.
+
+  - name: triad-capacity
+    rules:
+      - alert: TriadWorkersBusy
+        expr: avg by (cluster) (triad_worker_busy_ratio{job="triad-worker"}) > 0.7
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The workers compute for {{ $value | humanizePercentage }} of the time
+          description: Start more workers, or more threads if their machines have free cores.
+      - alert: TriadLeaderBehind
+        # A leader that holds new tasks back stays around the limit, so single readings lie below it.
+        expr: max by (cluster) (max_over_time(triad_leader_queue_seconds{job="triad-coordinator"}[1m])) > 0.25
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Commands wait for the leader for up to {{ $value | humanizeDuration }}
+          description: More workers don't help. Give the coordinators more CPU time or faster disks, or add a cell.
+      - alert: TriadModelLimitReached
+        expr: max by (cluster, model) (triad_model_calls_waiting{job="triad-coordinator"}) > 0
+        for: 10m
+        labels: { severity: info }
+        annotations:
+          summary: "{{ $value }} calls wait for the limits of {{ $labels.model }}"
+          description: More workers don't help. Raise the limits at the provider and in the team.
+      - alert: TriadDiskFillsUp
+        # The log takes its space in the first minutes. So the trend counts only if it is an hour old.
+        expr: |
+          predict_linear(triad_disk_room_bytes{job="triad-coordinator"}[1h], 86400) < 0
+          and triad_disk_room_bytes{job="triad-coordinator"} offset 1h
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} will reach its reserve within a day
+          description: Enlarge the disk, delete conversations, or shorten the retention.
+      - alert: TriadDiskFull
+        expr: triad_disk_room_bytes{job="triad-coordinator"} < 0
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of {{ $labels.instance }} is below its reserve
+          description: If no majority has room, new tasks and uploads are refused. Enlarge the disk, delete conversations, or shorten the retention.
+      - alert: TriadFilesStuck
+        expr: max by (cluster) (triad_files_stuck{job="triad-coordinator"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} objects of deleted files are still in the store"
+          description: The coordinator's log has the reason. Check the rights of the bucket's key.

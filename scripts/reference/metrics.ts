@@ -26,7 +26,7 @@ export async function coordinatorMetrics(): Promise<readonly Metric[]> {
 
 export function workerMetrics(): Promise<readonly Metric[]> {
   const zero = (): number => 0;
-  const metrics = new PrometheusMetrics({ threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero }, []);
+  const metrics = new PrometheusMetrics({ threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero, busyRatio: zero }, []);
   return metricsOf(metrics.registry as Registry);
 }
 

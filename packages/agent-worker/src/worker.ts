@@ -267,6 +267,7 @@ function metricsOf(threads: PiscinaThreads, manifest: TeamManifest, lag: LoopLag
     threads: () => threads.count,
     agents: () => manifest.agents.filter(({ scores }) => scores === undefined).length,
     stateBytes: () => threads.stateBytes,
+    busyRatio: () => threads.busyRatio,
     lagSeconds: () => lag.recentMs() / 1000,
   };
   return new PrometheusMetrics(

@@ -16,7 +16,7 @@ export async function readMetrics(checkout: string): Promise<Readonly<Record<str
   const { PrometheusMetrics } = await load(checkout, "packages/agent-worker/src/adapters/http/worker-metrics.ts");
   const zero = (): number => 0;
   const coordinator = createMetrics();
-  const worker = new PrometheusMetrics({ threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero }, []);
+  const worker = new PrometheusMetrics({ threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero, busyRatio: zero }, []);
   try {
     return { ...(await metricsOf("coordinator", coordinator.registry)), ...(await metricsOf("worker", worker.registry)) };
   } finally {

@@ -17,6 +17,7 @@ export interface Readings {
   agents(): number;
   stateBytes(): number;
   lagSeconds(): number;
+  busyRatio(): number;
 }
 
 export class PrometheusMetrics implements WorkerMetrics {
@@ -60,6 +61,11 @@ export class PrometheusMetrics implements WorkerMetrics {
     read("triad_mailbox_depth", "Steps that wait in the mailboxes of this worker's actors.", () => this.mailed);
     read("triad_worker_in_flight", "Steps that run in this worker.", () => this.flying);
     read("triad_worker_threads", "Threads that run steps.", readings.threads);
+    read(
+      "triad_worker_busy_ratio",
+      "Share of the time since the last scrape in which the step threads computed. Waiting for a model does not count. Above about 0.7, more workers help. Take the mean over workers.",
+      readings.busyRatio,
+    );
     read("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
     this.renamed("triad_worker_state_bytes", "triad_agent_state_bytes", (name, renamed) =>
       read(name, `Memory that the threads use for their agents' triples and transcripts.${renamed}`, readings.stateBytes),

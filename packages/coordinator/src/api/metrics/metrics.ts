@@ -76,6 +76,12 @@ export class Metrics {
   );
   readonly tasksRunning: Gauge = this.#gauge("triad_tasks_running", `Tasks that have been accepted and have not ended. ${FROM_LOG}`);
   readonly tasksWaiting: Gauge<"for">;
+  readonly modelCallsWaiting: Gauge<"model"> = new Gauge({
+    name: "triad_model_calls_waiting",
+    help: "Calls that wait for the limits of a model, for the longest lines. More workers don't help them. Every coordinator shows the leader's figures: take the maximum.",
+    labelNames: ["model"],
+    registers: [this.registry],
+  });
   readonly webhooks: Counter<"outcome"> = this.#labelled(
     "triad_webhooks_total",
     "Tries of webhooks: `accepted`, `refused` with another status than 2xx, or `failed` without an answer. Only the leader sends.",

@@ -1,0 +1,91 @@
+/** A real Prometheus with deploy/prometheus/prometheus.yml, against `triad up`. Only the ports and the times differ. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { eventually, freePorts, runCli, TestCluster } from "@triad/testkit";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { START_MS } from "./support/orders-cluster.ts";
+
+const shipped = (name: string): string => readFileSync(join(import.meta.dirname, "../../deploy/prometheus", name), "utf8");
+/** A busy machine may cause these. Other tests write to the same disk. */
+const OF_MACHINE = /^Triad(EventLoopLag|CommitSlow|FsyncSlow|LeaderBehind|DiskFillsUp)$/;
+const TEAM = join(import.meta.dirname, "teams", "limited.ts");
+const WITHIN = { withinMs: 60_000 };
+
+/** A simulated model that never answers. */
+const model = createServer();
+const modelUrl = (): string => `http://127.0.0.1:${(model.address() as AddressInfo).port}`;
+let cluster: TestCluster;
+let prometheus: ChildProcess;
+let api: string;
+
+async function labelsOf(query: string, label: string): Promise<readonly string[]> {
+  const answer = await fetch(`${api}/api/v1/query?query=${encodeURIComponent(query)}`);
+  const { data } = (await answer.json()) as { data: { result: { metric: Record<string, string> }[] } };
+  return data.result.map(({ metric }) => metric[label] ?? "").sort();
+}
+
+const firing = async (): Promise<readonly string[]> =>
+  (await labelsOf('ALERTS{alertstate="firing",cluster="main"}', "alertname")).filter((name) => !OF_MACHINE.test(name));
+
+function until(read: () => Promise<readonly string[]>, wanted: readonly string[]): Promise<unknown> {
+  return eventually(`Prometheus has [${wanted}]`, async () => expect(await read()).toEqual(wanted) ?? true, WITHIN);
+}
+
+const workers = (): Promise<readonly string[]> => labelsOf('up{job="triad-worker",cluster="main"}', "instance");
+
+beforeAll(async () => {
+  await once(model.listen(0, "127.0.0.1"), "listening");
+  const env = { MODEL_URL: modelUrl() };
+  cluster = await TestCluster.start({ team: TEAM, coordinators: 1, workers: 1, env });
+  const { host } = new URL(cluster.info.http[0] ?? "");
+  const config = shipped("prometheus.yml").replace(/, "127.0.0.1:7071", "127.0.0.1:7072"/, "").replaceAll("127.0.0.1:7070", host);
+  writeFileSync(join(cluster.folder, "prometheus.yml"), config.replaceAll(": 5s", ": 1s"));
+  writeFileSync(join(cluster.folder, "rules.yml"), shipped("rules.yml").replaceAll(/for: \d+[sm]/g, "for: 2s"));
+  const address = `127.0.0.1:${await freePorts(1)}`;
+  api = `http://${address}`;
+  const flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", `--web.listen-address=${address}`];
+  prometheus = spawn("prometheus", flags, { cwd: cluster.folder, stdio: "ignore" });
+}, START_MS);
+
+afterAll(async () => {
+  if (prometheus?.kill("SIGKILL")) await once(prometheus, "exit");
+  model.close().closeAllConnections();
+  await cluster?.[Symbol.asyncDispose]();
+}, START_MS);
+
+it("finds the workers after each `triad scale`, and fires no alert", { timeout: 240_000 }, async () => {
+  await until(workers, ["w1"]);
+  for (const wanted of [["w1", "w2"], ["w1"]]) {
+    expect((await cluster.cli(["scale", "workers", String(wanted.length), "--data-dir", cluster.dataDir])).code).toBe(0);
+    await until(workers, wanted);
+    await until(() => labelsOf('up{job="triad-worker"} == 1', "instance"), wanted);
+    await until(firing, []);
+  }
+});
+
+it("says that more workers would help while a step computes", { timeout: 180_000 }, async () => {
+  const { task } = await cluster.submit({ input: "Compute.", to: "computer" });
+  await until(firing, ["TriadWorkersBusy"]);
+  const [, ofKeda] = /query: (.*)/.exec(readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8")) ?? [];
+  expect(await labelsOf(`${ofKeda} > 0`, "none")).toHaveLength(1);
+  await cluster.ask("DELETE", `/v1/tasks/${task}`);
+  await until(firing, []);
+});
+
+it("says that more workers would not help while calls wait for a model, and that a disk is below its reserve", { timeout: 240_000 }, async () => {
+  const tasks = await Promise.all([1, 2].map(() => cluster.submit({ input: "Ask.", to: "asker" })));
+  await until(firing, ["TriadModelLimitReached"]);
+  for (const { task } of tasks) await cluster.ask("DELETE", `/v1/tasks/${task}`);
+  await until(firing, []);
+
+  await cluster.down();
+  const args = ["up", "--data-dir", cluster.dataDir, "--team", TEAM, "--coordinators", "1", "--workers", "1", "--detach"];
+  const env = { MODEL_URL: modelUrl(), TRIAD_DISK_RESERVE_BYTES: String(2 ** 50) };
+  onTestFinished(async () => void (await cluster.down()));
+  expect((await runCli(args, { cwd: cluster.folder, env, timeoutMs: START_MS })).code).toBe(0);
+  await until(firing, ["TriadDiskFull"]);
+});
