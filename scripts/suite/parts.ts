@@ -47,8 +47,18 @@ const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions", "das
 /** Tests that need a program which neither npm nor the set-up installs. Without `files`, only some tests of a file need it, and they skip themselves. */
 const NEEDING = [
   { files: PAGE_TESTS, what: "the page's tests", binary: BROWSER, package: BROWSER },
-  { files: ["test/integration/prometheus.test.ts", "test/integration/scraped-up.test.ts"], what: "Prometheus on a running cluster", binary: "prometheus", package: "prometheus" },
-  { files: ["test/integration/nginx.test.ts"], what: "the manual's block for nginx", binary: "nginx", package: "nginx" },
+  {
+    files: ["test/integration/prometheus.test.ts", "test/integration/scraped-up.test.ts"],
+    what: "Prometheus on a running cluster",
+    binary: "prometheus",
+    package: "prometheus",
+  },
+  {
+    files: ["test/integration/nginx.test.ts", "test/integration/cells.test.ts"],
+    what: "the manual's block for nginx",
+    binary: "nginx",
+    package: "nginx",
+  },
   { files: [], what: "completion in zsh", binary: "zsh", package: "zsh" },
   { files: [], what: "completion in fish", binary: "fish", package: "fish" },
 ];

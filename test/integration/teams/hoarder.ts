@@ -1,4 +1,4 @@
-/** Agents for a test of a full disk. */
+/** One agent only stores its input. The other one asks a person, and then makes a file. */
 import { defineAgent, defineTeam } from "triad";
 
 const prompt = { template: "{{input:text}}" };
