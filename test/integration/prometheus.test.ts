@@ -62,7 +62,12 @@ interface Alert {
   readonly labels: Readonly<Record<string, string>>;
 }
 /** Alerts that a busy machine may cause. */
-const BUSY_MACHINE: ReadonlySet<string | undefined> = new Set(["TriadEventLoopLag", "TriadCommitSlow", "TriadFsyncSlow", "TriadLeaderBehind"]);
+const BUSY_MACHINE: ReadonlySet<string | undefined> = new Set([
+  "TriadEventLoopLag",
+  "TriadCommitSlow",
+  "TriadFsyncSlow",
+  "TriadLeaderBehind",
+]);
 
 const firing = async (): Promise<readonly Alert[]> =>
   (await asked<{ alerts: Alert[] }>("alerts")).alerts.filter(

@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { eventually, freePorts, runCli, TestCluster } from "@triad/testkit";
-import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { eventually, freePorts, TestCluster } from "@triad/testkit";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";
 
 const shipped = (name: string): string => readFileSync(join(import.meta.dirname, "../../deploy/prometheus", name), "utf8");
@@ -42,7 +42,9 @@ beforeAll(async () => {
   const env = { MODEL_URL: modelUrl() };
   cluster = await TestCluster.start({ team: TEAM, coordinators: 1, workers: 1, env });
   const { host } = new URL(cluster.info.http[0] ?? "");
-  const config = shipped("prometheus.yml").replace(/, "127.0.0.1:7071", "127.0.0.1:7072"/, "").replaceAll("127.0.0.1:7070", host);
+  const config = shipped("prometheus.yml")
+    .replace(/, "127.0.0.1:7071", "127.0.0.1:7072"/, "")
+    .replaceAll("127.0.0.1:7070", host);
   writeFileSync(join(cluster.folder, "prometheus.yml"), config.replaceAll(": 5s", ": 1s"));
   writeFileSync(join(cluster.folder, "rules.yml"), shipped("rules.yml").replaceAll(/for: \d+[sm]/g, "for: 2s"));
   const address = `127.0.0.1:${await freePorts(1)}`;
@@ -76,16 +78,15 @@ it("says that more workers would help while a step computes", { timeout: 180_000
   await until(firing, []);
 });
 
-it("says that more workers would not help while calls wait for a model, and that a disk is below its reserve", { timeout: 240_000 }, async () => {
+it("says that more workers would not help while calls wait for a model, and that a disk is below its reserve", {
+  timeout: 240_000,
+}, async () => {
   const tasks = await Promise.all([1, 2].map(() => cluster.submit({ input: "Ask.", to: "asker" })));
   await until(firing, ["TriadModelLimitReached"]);
   for (const { task } of tasks) await cluster.ask("DELETE", `/v1/tasks/${task}`);
   await until(firing, []);
 
   await cluster.down();
-  const args = ["up", "--data-dir", cluster.dataDir, "--team", TEAM, "--coordinators", "1", "--workers", "1", "--detach"];
-  const env = { MODEL_URL: modelUrl(), TRIAD_DISK_RESERVE_BYTES: String(2 ** 50) };
-  onTestFinished(async () => void (await cluster.down()));
-  expect((await runCli(args, { cwd: cluster.folder, env, timeoutMs: START_MS })).code).toBe(0);
+  await cluster.up({ TRIAD_DISK_RESERVE_BYTES: String(2 ** 48) });
   await until(firing, ["TriadDiskFull"]);
 });

@@ -22,7 +22,7 @@ export const diskReserveBytes: Setting<number, undefined> = {
   env: "TRIAD_DISK_RESERVE_BYTES",
   key: "diskReserveBytes",
   fallback: undefined,
-  parse: (word) => parseWhole(word, 0, 2 ** 50),
+  parse: (word) => parseWhole(word, 0, 2 ** 48),
 };
 
 export const COORDINATORS_MAX = 9;

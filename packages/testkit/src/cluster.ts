@@ -130,8 +130,8 @@ export class TestCluster implements AsyncDisposable {
     return this.#info;
   }
 
-  /** Starts the cluster. After `down`, it starts again with the same data. */
-  async up(): Promise<ClusterInfo> {
+  /** Starts the cluster. After `down`, it starts again with the same data. @param env further variables for this start */
+  async up(env: Readonly<Record<string, string>> = {}): Promise<ClusterInfo> {
     const { team, coordinators = 3, workers = 2, threads = 1, nats, args = [] } = this.#options;
     const given: readonly (readonly [string, string | number | undefined])[] = [
       ["--coordinators", coordinators],
@@ -144,7 +144,7 @@ export class TestCluster implements AsyncDisposable {
     ];
     this.#isDown = false;
     const flags = given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, String(value)]));
-    const result = await this.cli(["up", "--detach", "--json", ...flags, ...args], UP_MS);
+    const result = await this.cli(["up", "--detach", "--json", ...flags, ...args], UP_MS, env);
     if (result.code !== 0) throw new Error(`triad up ended with ${result.code}: ${result.stderr.slice(-1000)}`);
     this.#info = JSON.parse(result.stdout) as ClusterInfo;
     // Tests connect with the role of a coordinator. Use `natsOf` for other roles.
@@ -177,9 +177,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Runs a command of the command line in the cluster's folder. */
-  cli(args: readonly string[], timeoutMs = 60_000): Promise<CliResult> {
+  cli(args: readonly string[], timeoutMs = 60_000, env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
     const { main } = this.#options;
-    return runCli(args, { cwd: this.folder, env: this.#env, timeoutMs, ...(main === undefined ? {} : { main }) });
+    return runCli(args, { cwd: this.folder, env: { ...this.#env, ...env }, timeoutMs, ...(main === undefined ? {} : { main }) });
   }
 
   /** Asks the coordinators in turn until one gives a final answer. */

@@ -11,7 +11,20 @@ import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
 import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { diskReserveBytes, holdLevel, host, isLoopback, keyTtl, logLevel, nats, PORT_MAX, parseSwitch, portOf, queueWait, retention } from "../settings.ts";
+import {
+  diskReserveBytes,
+  holdLevel,
+  host,
+  isLoopback,
+  keyTtl,
+  logLevel,
+  nats,
+  PORT_MAX,
+  parseSwitch,
+  portOf,
+  queueWait,
+  retention,
+} from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
 import { parsePath, parseWhole } from "../values.ts";
 
@@ -92,7 +105,8 @@ const SETTINGS = {
   queueWait,
   mcpModelApproves,
   mcpStrict,
-  chunkGraceMs, diskReserveBytes,
+  chunkGraceMs,
+  diskReserveBytes,
   logSegmentBytes,
   logTailEntries,
   logTailBytes,
