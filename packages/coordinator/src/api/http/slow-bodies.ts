@@ -10,8 +10,8 @@ export function allowSlowBody(request: IncomingMessage): void {
   let read = -1;
   const watch = setInterval(() => {
     // With bytes in its buffer, the request waits for the store.
-    if (socket.bytesRead === read && request.readableLength === 0) socket.destroy();
-    if (request.complete || socket.destroyed) clearInterval(watch);
+    if (socket.bytesRead === read && request.readableLength === 0) request.destroy();
+    if (request.complete || request.destroyed || socket.destroyed) clearInterval(watch);
     read = socket.bytesRead;
   }, REQUEST_TIMEOUT_MS).unref();
   request.once("end", () => clearInterval(watch));
