@@ -55,6 +55,28 @@ describe("rounds and refusals", () => {
     expect(metrics).toContain(`triad_guardrail_refusals_total{refusal="input"} ${tasks.length}\n`);
   });
 
+  it("keep the text that a user saw before Stop", async () => {
+    const told = await house.owner.submit({ input: "tell" });
+    let seen = "";
+    for await (const event of told.events()) {
+      if (event.type === "delta") seen += event.text;
+      if (seen === "Once upon a time") break;
+    }
+    const { conversation } = await told.cancel();
+    const { output } = await (await house.owner.submit({ input: "repeat", conversation })).ended();
+    expect(JSON.parse(output ?? "")).toEqual([{ type: "text", text: seen }]);
+  });
+
+  it("show their requests", async () => {
+    const { effects } = await house.owner.step(typed.task, 2);
+    expect(effects[0]?.request).toMatchObject({
+      instructions: expect.stringContaining("You are typist."),
+      tools: [{ name: "findTrip", description: "Finds a trip." }],
+      messages: [{ role: "user", content: "go" }, { role: "assistant" }, { role: "tool" }],
+    });
+    expect(await triad("tasks", "show", typed.task)).toMatch(/system: +You are typist\..*tools: +findTrip/s);
+  });
+
   it("are shown in words on the command line", async () => {
     const [streamed, task, conversation, list] = await Promise.all([
       triad("submit", "find Ada", "--stream", "--when-busy", "steer"),
@@ -77,6 +99,7 @@ describe("rounds and refusals", () => {
     expect(await page.locator(".event.is-round").textContent()).toMatch(/Looking\..*called findTripnameAdareturned/);
     await page.getByText("A guardrail refused the message.").waitFor();
     await page.getByText(/spare in place of .*busy/).waitFor();
+    expect(await page.locator("main").textContent()).toMatch(/You are typist\..*Finds a trip\.|Finds a trip\..*You are typist\./s);
     expect(await page.getByLabel("Facts changed by this call").textContent()).toBe("flight LH400");
     expect(await violations(page)).toEqual([]);
     await keepScreenshot(page, "round", WIDE);

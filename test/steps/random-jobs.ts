@@ -67,7 +67,6 @@ export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): Tea
 interface Part {
   readonly type: string;
   readonly toolCallId?: string;
-  readonly toolName?: string;
 }
 interface Message {
   readonly role: string;
@@ -87,14 +86,14 @@ export function linesOf({ messages = [] }: ModelRequest): readonly string[] {
 }
 
 /** Why a provider would refuse the request. */
-export function refusalOf({ messages = [], tools = [] }: ModelRequest): string | undefined {
+export function refusalOf({ messages = [] }: ModelRequest): string | undefined {
   const all = messages as unknown as readonly Message[];
   if (all[0]?.role !== "user" || all.at(-1)?.role === "assistant") return "the user or a tool must speak first and last";
   for (const [i, message] of [...all, undefined].entries()) {
     const calls = partsOf(all[i - 1], "tool-call");
     const ids = (parts: readonly Part[]): string => parts.map(({ toolCallId }) => toolCallId).join();
     if (ids(calls) !== ids(partsOf(message, "tool-result"))) return `the calls ${ids(calls)} and their results differ`;
-    if (calls.some(({ toolName }) => !tools.some(({ name }) => name === toolName))) return "a call is of a tool that the agent lacks";
+    if (typeof message?.content === "string" && /called \w+\(/.test(message.content)) return "a call is shown as a text";
   }
   return undefined;
 }

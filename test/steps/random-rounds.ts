@@ -1,6 +1,7 @@
 /** Plays one random conversation with agents that have instructions, with faults, and checks what came out. */
 import { TriadError } from "@triad/protocol";
 import type { Model, ModelAnswer, ModelRequest } from "../../packages/agent-worker/src/services/model.ts";
+import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { Outside } from "./outside.ts";
 import { answerOf, type Job, jobsOf, lastWordOn, linesOf, refusalOf, teamOf } from "./random-jobs.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";
@@ -114,6 +115,6 @@ class Play {
       if (agent !== "clerk") this.lastRequest = request;
       return answerOf(agent, request, this.jobs);
     };
-    return { label: "simulated", generate, stream: generate };
+    return fakeModel("simulated", generate);
   }
 }

@@ -13,6 +13,7 @@ import {
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
+import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { outcomeView } from "../../packages/coordinator/src/api/views/score-view.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -81,7 +82,7 @@ describe("a score", () => {
     let calls = 0;
     const generate = async () => ({ text: `{"reason":"call ${++calls}","score":0.75}`, tokensIn: 1, tokensOut: 1 });
     const team = teamWith({ scores: { polite: { judge: "Is it polite?", model: "openai:judge" } } });
-    const cluster = new SmallCluster(team, async () => ({ label: "judge", generate, stream: generate }));
+    const cluster = new SmallCluster(team, async () => fakeModel("judge", generate));
     cluster.open("t", "hello");
     await cluster.settle("t");
     cluster.onCommand = () => {
@@ -145,7 +146,7 @@ describe("a score", () => {
     const gate = Promise.withResolvers<void>();
     const generate = () => gate.promise.then(() => ({ text: '{"reason":"","score":1}', tokensIn: 1_000_000, tokensOut: 0 }));
     const polite = { judge: "Polite?", model: "openai:judge", price: { inputUsdPerMillion: 5, outputUsdPerMillion: 0 } };
-    const cluster = new SmallCluster(teamWith({ scores: { polite } }), async () => ({ label: "judge", generate, stream: generate }));
+    const cluster = new SmallCluster(teamWith({ scores: { polite } }), async () => fakeModel("judge", generate));
     cluster.apply({ type: "LimitSpace", space: "acme", limits: { steps: 1, usdPerMonth: 1 } });
     for (const id of ["a@acme", "b@acme"]) {
       cluster.open(id, "hello");

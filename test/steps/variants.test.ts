@@ -4,6 +4,7 @@ import type { VariantView } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { type AnyTeamConfig, defineAgent, defineTeam, digestOf, manifestOf, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
+import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { variantViews } from "../../packages/coordinator/src/api/views/variant-view.ts";
 import { placeOf } from "../../packages/coordinator/src/rules/state/version-choice.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -131,7 +132,7 @@ describe("a team with variants", () => {
     const variants = { large: { model: "openai:large", price: { inputUsdPerMillion: 50, outputUsdPerMillion: 0 } } };
     const agents = [defineAgent({ name: "clerk", instructions: "Help." })];
     const team = teamWith({ model: "openai:small", variants, agents, variantLimits: { costUsdMax: 0.02 } });
-    const dear = new Desk(team, async () => ({ label: "any", generate, stream: generate }));
+    const dear = new Desk(team, async () => fakeModel("any", generate));
     await dear.serve(30, {});
     expect((await dear.variants())["large"]).toMatchObject({ state: "stopped", conversations: 5, costUsd: expect.closeTo(0.05) });
   });

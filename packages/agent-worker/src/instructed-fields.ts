@@ -1,9 +1,8 @@
 /** Checks the fields of agents with instructions and of their teams, and fills in what follows from them. */
-import { type AgentManifest, limits, type ModelLimits, TOOL_PREFIX } from "@triad/protocol";
+import { type AgentManifest, ASK, limits, type ModelLimits, TOOL_PREFIX, TRANSFER } from "@triad/protocol";
 import { z } from "zod";
 import type { Guardrail, InstructedFields, ModelChoice, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
 import { isSchema } from "./services/calls/answer-schema.ts";
-import { ASK, TRANSFER } from "./services/loop/agent-tools.ts";
 import type { LoopTurn } from "./services/loop/loop-turn.ts";
 import { labelOf } from "./services/model.ts";
 import { toolProblem } from "./services/models/generate-options.ts";
@@ -44,6 +43,7 @@ const settings: z.ZodType<ModelSettings> = z.strictObject({
   outputTokensMax: z.exactOptional(z.number().int().min(1)),
   reasoning: z.exactOptional(z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"])),
   stream: z.exactOptional(z.boolean()),
+  cache: z.exactOptional(z.boolean()),
   providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
 });
 const roundsMax = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));

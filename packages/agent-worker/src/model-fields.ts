@@ -31,6 +31,7 @@ export const price: z.ZodType<Price> = z.strictObject({
   outputUsdPerMillion: usd,
   cachedInputUsdPerMillion: z.exactOptional(usd),
   cacheWriteUsdPerMillion: z.exactOptional(usd),
+  usdPerCall: z.exactOptional(z.record(z.string(), usd)),
 });
 const oneModel = modelSchema<Exclude<AnyModel, string>>("doGenerate");
 const choice = z.strictObject({

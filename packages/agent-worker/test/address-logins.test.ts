@@ -8,6 +8,7 @@ import { createModel } from "../src/adapters/models/create-model.ts";
 import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
 import { manifestOf } from "../src/manifest.ts";
 import { labelOf } from "../src/services/model.ts";
+import { answerOf } from "./support/models.ts";
 
 const sent = new Set<string | undefined>();
 const server = createServer((request, response) => {
@@ -36,7 +37,7 @@ async function failsWithoutPassword(work: () => Promise<unknown>): Promise<void>
 
 const ask = (name: string) => async (): Promise<unknown> => {
   const model = await createModel(name, { teamUrl: import.meta.url, env: { OPENAI_API_KEY: "sk-1", TRIAD_MODEL_API_KEY: "sk-2" } });
-  return model.generate({ prompt: "hello", key: "k" }, new AbortController().signal);
+  return answerOf(model, { prompt: "hello", key: "k" }, new AbortController().signal);
 };
 
 test("a model gets the password, and the cluster does not", async () => {

@@ -10,6 +10,7 @@ import { z } from "zod";
 import { objectModel } from "../src/adapters/models/ai-sdk-model.ts";
 import { mendedStream } from "../src/adapters/models/chat-stream.ts";
 import type { ModelAnswer } from "../src/services/model.ts";
+import { answerOf } from "./support/models.ts";
 
 const request = { prompt: "Hi", key: "k", tools: [{ name: "note", description: "", inputSchema: z.object({ text: z.string() }) }] };
 const { signal } = new AbortController();
@@ -18,7 +19,7 @@ async function answerTo(body: ReadableStream<Uint8Array>): Promise<{ readonly an
   const fetch = async (): Promise<Response> => new Response(body, { headers: { "content-type": "text/event-stream" } });
   const model = objectModel("m", createOpenAICompatible({ name: "m", baseURL: "http://127.0.0.1/v1", fetch })("m"));
   const pieces: string[] = [];
-  return { answer: await model.stream(request, signal, (piece) => pieces.push(piece)), pieces };
+  return { answer: await answerOf(model, request, signal, (piece) => pieces.push(piece)), pieces };
 }
 
 const streamOf = (pieces: readonly Uint8Array[]): ReadableStream<Uint8Array> => WebStream.from(pieces) as ReadableStream<Uint8Array>;
@@ -62,7 +63,7 @@ test("a model that can't stream gives its text in one piece", async () => {
     warnings: [],
   };
   const pieces: string[] = [];
-  await objectModel("m", new MockLanguageModelV4({ doGenerate })).stream(request, signal, (piece) => pieces.push(piece));
+  await answerOf(objectModel("m", new MockLanguageModelV4({ doGenerate })), request, signal, (piece) => pieces.push(piece));
   expect(pieces).toEqual(["Hello."]);
 });
 
@@ -83,8 +84,8 @@ test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
     ...(finishReason === undefined ? [] : [{ type: "finish", finishReason, usage: USAGE } as const]),
   ];
   const model = objectModel("m", new MockLanguageModelV4({ doStream: async () => ({ stream: simulateReadableStream({ chunks }) }) }));
-  const bySdk = async (): Promise<unknown> => (await model.sdk?.doStream({ prompt: [] }))?.stream.pipeTo(new WritableStream());
-  const ends = await Promise.allSettled([model.stream(request, signal, () => undefined), bySdk()]);
+  const bySdk = async (): Promise<unknown> => (await model.sdk.doStream({ prompt: [] }))?.stream.pipeTo(new WritableStream());
+  const ends = await Promise.allSettled([answerOf(model, request, signal, () => undefined), bySdk()]);
   const failure = { reason: { code: "TRIAD_MODEL_FAILED", message: expect.stringContaining("incomplete"), details: { retryable: true } } };
   expect(ends).toMatchObject(Array(2).fill(isWhole ? { status: "fulfilled" } : failure));
 });

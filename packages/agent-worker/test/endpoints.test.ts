@@ -11,6 +11,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import type { Model, ModelAnswer, ModelRequest } from "../src/services/model.ts";
+import { answerOf } from "./support/models.ts";
 
 interface Reply {
   readonly status?: number;
@@ -74,7 +75,7 @@ const call = (id: string, to: string, more: object = {}): object => ({
 
 async function ask(more: Partial<ModelRequest> = {}, stream = false): Promise<ModelAnswer> {
   const model = await createModel(`openai-compatible:${base}#m`, { teamUrl: import.meta.url, env: {} });
-  return stream ? model.stream({ ...request, ...more }, never, () => undefined) : model.generate({ ...request, ...more }, never);
+  return stream ? answerOf(model, { ...request, ...more }, never, () => undefined) : answerOf(model, { ...request, ...more }, never);
 }
 
 describe("the schema of an answer", () => {
@@ -84,7 +85,7 @@ describe("the schema of an answer", () => {
   /** Each name is another endpoint, with a memory of its own. */
   const modelOf = (name: string): Promise<Model> => createModel(`openai-compatible:${base}#${name}`, { teamUrl: import.meta.url, env: {} });
   const typed = async (name: string, more: Partial<ModelRequest> = {}): Promise<string> =>
-    (await (await modelOf(name)).generate({ ...request, schema, ...more }, never)).text;
+    (await answerOf(await modelOf(name), { ...request, schema, ...more }, never)).text;
   const answer: Reply = { text: said({ content: '{"ok":true}' }) };
   const failure = (status: number, message: string): Reply => ({ status, text: JSON.stringify({ error: { message } }) });
   const refusing =
@@ -110,7 +111,7 @@ describe("the schema of an answer", () => {
   test("is left out of a stream that was refused", async () => {
     reply = refusing(failure(422, "no"), streamed({ content: "{}" }));
     const pieces: string[] = [];
-    await (await modelOf("stream")).stream({ ...request, schema }, never, (piece) => pieces.push(piece));
+    await answerOf(await modelOf("stream"), { ...request, schema }, never, (piece) => pieces.push(piece));
     expect([pieces, formats()]).toEqual([["{}"], ["json_schema", undefined]]);
   });
 
@@ -142,7 +143,7 @@ describe("the schema of an answer", () => {
 
   test("is sent for the AI SDK's own functions, which ask for any object after a refusal", async () => {
     reply = refusing(failure(400, "no"));
-    const { output } = await generateText({ model: (await modelOf("sdk")).sdk!, prompt: "hello", output: Output.object({ schema }) });
+    const { output } = await generateText({ model: (await modelOf("sdk")).sdk, prompt: "hello", output: Output.object({ schema }) });
     expect(bodies[1]?.messages[0]).toEqual({ role: "system", content: expect.stringContaining('"required":["ok"]') });
     expect([output, formats()]).toEqual([{ ok: true }, ["json_schema", "json_object"]]);
   });
@@ -325,7 +326,7 @@ test("a streamed request goes through a `fetch` that a test has replaced", async
 
 test("a streamed request fails with the same words as another one if nobody listens", async () => {
   const model = await createModel(`openai-compatible:http://127.0.0.1:${await freePorts(1)}#m`, { teamUrl: import.meta.url, env: {} });
-  const calls = [model.generate(request, never), model.stream(request, never, () => undefined)];
+  const calls = [answerOf(model, request, never), answerOf(model, request, never, () => undefined)];
   const message = expect.stringContaining("Cannot connect to API: connect ECONNREFUSED");
   const failed = { status: "rejected", reason: { message, details: { status: null, retryable: true } } };
   expect(await Promise.allSettled(calls)).toMatchObject([failed, failed]);

@@ -63,7 +63,7 @@ describe("a tool of turn.generate", () => {
       });
     };
     const ask = (turn: Turn): Options => ({ tools: { pay: { inputSchema: page, execute: execute(turn), effect: false } } });
-    expect(outputOf(await run(ask, { model: callsOnce("pay", {}), answers: [true] }))["text"]).toBe('"paid"');
+    expect(outputOf(await run(ask, { model: callsOnce("pay", { page: 1 }), answers: [true] }))["text"]).toBe('"paid"');
     expect(called.length).toBe(1);
   });
 

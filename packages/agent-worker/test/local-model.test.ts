@@ -8,6 +8,7 @@ import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import type { Model } from "../src/services/model.ts";
 import { type FakeLlamaLog, writeFakeProject } from "./fixtures/fake-llama.ts";
+import { answerOf } from "./support/models.ts";
 
 const never = new AbortController().signal;
 let root: string;
@@ -75,7 +76,7 @@ describe("a local model", () => {
   test("gets the prompt with a fixed seed and temperature 0, and its tokens are counted", async () => {
     const model = await tiny({ TRIAD_MODEL_THREADS: "3" });
     expect(fake().loads).toMatchObject([{ modelPath: join(root, "with/tiny.gguf"), threads: 3 }]);
-    const got = await model.generate({ ...ask("one two three"), system: "be brief", outputTokensMax: 4 }, never);
+    const got = await answerOf(model, { ...ask("one two three"), system: "be brief", outputTokensMax: 4 }, never);
     expect(got).toEqual({ text: "be brief one two", tokensIn: 5, tokensOut: 4, cutShort: "length" });
     expect(fake().asked).toMatchObject([
       {
@@ -97,13 +98,13 @@ describe("a local model", () => {
 
   test("streams its answer", async () => {
     const pieces: string[] = [];
-    const { text } = await (await tiny()).stream(ask("one two three"), never, (piece) => pieces.push(piece));
+    const { text } = await answerOf(await tiny(), ask("one two three"), never, (piece) => pieces.push(piece));
     expect([text, pieces]).toEqual(["one two three", ["one", " two", " three"]]);
   });
 
   test("answers one request at a time, each with an empty context, even if it was loaded twice", async () => {
     const models = [await tiny(), await tiny()];
-    const asked = Array.from({ length: 6 }, (_, i) => models[i % 2]?.generate(ask(`question ${i}`), never));
+    const asked = Array.from({ length: 6 }, (_, i) => answerOf(models[i % 2] as Model, ask(`question ${i}`), never));
     expect((await Promise.all(asked)).map((answer) => answer?.text)).toEqual([0, 1, 2, 3, 4, 5].map((i) => `question ${i}`));
     expect(fake()).toMatchObject({ runningMax: 1, leftOver: [0, 0, 0, 0, 0, 0] });
   });
@@ -112,19 +113,19 @@ describe("a local model", () => {
     const model = await tiny();
     const running = new AbortController();
     const waiting = new AbortController();
-    const first = model.stream(ask("a long story of many words"), running.signal, () => running.abort(new Error("stop the first")));
-    const second = model.generate(ask("second"), waiting.signal);
+    const first = answerOf(model, ask("a long story of many words"), running.signal, () => running.abort(new Error("stop the first")));
+    const second = answerOf(model, ask("second"), waiting.signal);
     waiting.abort(new Error("stop the second"));
     await expect(second).rejects.toThrow("stop the second");
     await expect(first).rejects.toThrow("stop the first");
     expect(fake().asked.length).toBe(1);
-    expect((await model.generate(ask("third"), never)).text).toBe("third");
+    expect((await answerOf(model, ask("third"), never)).text).toBe("third");
     expect(fake().leftOver).toEqual([0, 0]);
   });
 
   test("refuses a prompt that does not fit into its context", async () => {
     const model = await tiny();
-    await expect(model.generate(ask("word ".repeat(600)), never)).rejects.toMatchObject({
+    await expect(answerOf(model, ask("word ".repeat(600)), never)).rejects.toMatchObject({
       code: "TRIAD_MODEL_FAILED",
       message: expect.stringContaining("does not fit its context of 512"),
       details: { retryable: false },
@@ -134,11 +135,11 @@ describe("a local model", () => {
 
   test("fails with a retryable TRIAD_MODEL_FAILED, and then still answers", async () => {
     const model = await tiny();
-    await expect(model.generate(ask("explode"), never)).rejects.toMatchObject({
+    await expect(answerOf(model, ask("explode"), never)).rejects.toMatchObject({
       code: "TRIAD_MODEL_FAILED",
       details: { retryable: true },
     });
-    expect((await model.generate(ask("still here"), never)).text).toBe("still here");
+    expect((await answerOf(model, ask("still here"), never)).text).toBe("still here");
   });
 });
 
@@ -157,7 +158,7 @@ describe("tools of a local model", () => {
   test("are described by a grammar, and the model's input is checked with the schema", async () => {
     const model = await tiny();
     const asked = (params: object) => ask(`call weather ${JSON.stringify(params)}`);
-    const good = await model.generate({ ...asked({ city: "Ely", unit: null, days: [1, 2], note: null }), tools: [weather] }, never);
+    const good = await answerOf(model, { ...asked({ city: "Ely", unit: null, days: [1, 2], note: null }), tools: [weather] }, never);
     expect(good).toMatchObject({
       text: "",
       calls: [{ id: "call-1-1", name: "weather", input: { city: "Ely", days: [1, 2], note: null } }],
@@ -178,9 +179,9 @@ describe("tools of a local model", () => {
         },
       },
     });
-    const short = await model.generate({ ...asked({ city: "E", unit: null, days: null, note: null }), tools: [weather] }, never);
+    const short = await answerOf(model, { ...asked({ city: "E", unit: null, days: null, note: null }), tools: [weather] }, never);
     expect(short.calls).toMatchObject([{ input: { city: "E", note: null }, problem: expect.stringContaining("city") }]);
-    const unknown = await model.generate({ ...ask("call clock {}"), tools: [weather] }, never);
+    const unknown = await answerOf(model, { ...ask("call clock {}"), tools: [weather] }, never);
     expect(unknown.calls).toMatchObject([{ name: "clock", problem: 'there is no tool "clock"' }]);
   });
 
@@ -192,7 +193,7 @@ describe("tools of a local model", () => {
       tools: [weather],
       rounds: [{ text: "Let me see.", calls: [call], results: [{ sky: "grey" }] }],
     };
-    expect((await model.generate(request, never)).text).toBe('it says [{"sky":"grey"}]');
+    expect((await answerOf(model, request, never)).text).toBe('it says [{"sky":"grey"}]');
     expect(fake().asked[0]).toMatchObject({
       history: [
         { type: "user" },
@@ -210,9 +211,9 @@ describe("tools of a local model", () => {
   test("need no grammar if they take no input, and are refused if their schema refers to itself", async () => {
     const model = await tiny();
     const clock = { name: "clock", description: "the time", inputSchema: z.object({}) };
-    expect((await model.generate({ ...ask("call clock {}"), tools: [clock] }, never)).calls).toMatchObject([{ name: "clock", input: {} }]);
+    expect((await answerOf(model, { ...ask("call clock {}"), tools: [clock] }, never)).calls).toMatchObject([{ name: "clock", input: {} }]);
     expect(fake().asked[0]?.options["functions"]).toEqual({ clock: { description: "the time" } });
     const endless = { name: "tree", description: "", inputSchema: jsonSchema({ type: "object", properties: { left: { $ref: "#" } } }) };
-    await expect(model.generate({ ...ask("x"), tools: [endless] }, never)).rejects.toMatchObject({ code: "TRIAD_STEP_INVALID" });
+    await expect(answerOf(model, { ...ask("x"), tools: [endless] }, never)).rejects.toMatchObject({ code: "TRIAD_STEP_INVALID" });
   });
 });

@@ -11,6 +11,7 @@ import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import { retryAfterOf } from "../src/adapters/models/sdk-error.ts";
 import type { Model } from "../src/services/model.ts";
+import { answerOf } from "./support/models.ts";
 import { freePort } from "./support/nats-server.ts";
 
 interface Call {
@@ -95,7 +96,7 @@ describe("the tools of an openai-compatible model", () => {
   test("are sent with their schemas, and the model's calls are returned without being executed", async () => {
     handler = asks('{"town":"Ely"}');
     const model = await compatible();
-    const got = await model.generate({ ...request, tools, idempotencyKey: "the-key" }, never);
+    const got = await answerOf(model, { ...request, tools, idempotencyKey: "the-key" }, never);
     expect(got).toEqual({ text: "", tokensIn: 1, tokensOut: 2, calls: [{ id: "call-1", name: "weather", input: { town: "Ely" } }] });
     expect(seen[0]?.headers["idempotency-key"]).toBe("the-key");
     expect(seen[0]?.body).toMatchObject({
@@ -106,7 +107,7 @@ describe("the tools of an openai-compatible model", () => {
   test("return a call with a problem if its input does not fit the schema", async () => {
     handler = asks('{"town":7}');
     const model = await compatible();
-    const { calls } = await model.generate({ ...request, tools }, never);
+    const { calls } = await answerOf(model, { ...request, tools }, never);
     expect(calls).toMatchObject([{ name: "weather", problem: expect.stringContaining("weather") }]);
   });
 
@@ -114,7 +115,7 @@ describe("the tools of an openai-compatible model", () => {
     handler = answer;
     const model = await compatible();
     const calls = [{ id: "call-1", name: "weather", input: { town: "Ely" } }];
-    await model.generate({ ...request, tools, rounds: [{ text: "", calls, results: [{ sun: true }] }] }, never);
+    await answerOf(model, { ...request, tools, rounds: [{ text: "", calls, results: [{ sun: true }] }] }, never);
     expect(seen[0]?.body.messages).toMatchObject([
       { role: "user", content: "hello" },
       { role: "assistant", tool_calls: [{ id: "call-1", function: { name: "weather", arguments: '{"town":"Ely"}' } }] },
@@ -127,7 +128,7 @@ describe("an openai-compatible model", () => {
   test("gets its name, the prompt and the options, and returns text and usage", async () => {
     handler = answer;
     const model = await compatible({ TRIAD_MODEL_API_KEY: "secret" });
-    expect(await model.generate({ ...request, system: "be brief", temperature: 0, outputTokensMax: 20 }, never)).toEqual({
+    expect(await answerOf(model, { ...request, system: "be brief", temperature: 0, outputTokensMax: 20 }, never)).toEqual({
       text: "hi there",
       tokensIn: 11,
       tokensOut: 3,
@@ -146,7 +147,7 @@ describe("an openai-compatible model", () => {
   test("streams text in pieces and returns the usage at the end", async () => {
     handler = streamed;
     const pieces: string[] = [];
-    expect(await (await compatible()).stream(request, never, (piece) => pieces.push(piece))).toEqual({
+    expect(await answerOf(await compatible(), request, never, (piece) => pieces.push(piece))).toEqual({
       text: "hi there",
       tokensIn: 11,
       tokensOut: 2,
@@ -167,8 +168,8 @@ describe("an openai-compatible model", () => {
     };
     const model = await compatible();
     const expected = { code: "TRIAD_MODEL_FAILED", details: { status, retryable }, message: expect.stringContaining(`status ${status}`) };
-    await expect(model.generate(request, never)).rejects.toMatchObject(expected);
-    await expect(model.stream(request, never, () => undefined)).rejects.toMatchObject(expected);
+    await expect(answerOf(model, request, never)).rejects.toMatchObject(expected);
+    await expect(answerOf(model, request, never, () => undefined)).rejects.toMatchObject(expected);
     expect(seen.length).toBe(2);
   });
 
@@ -178,7 +179,7 @@ describe("an openai-compatible model", () => {
       response.end(JSON.stringify({ error: { message: "Incorrect API key provided: sk-very-secret." } }));
     };
     const model = await compatible({ TRIAD_MODEL_API_KEY: "sk-very-secret" });
-    const error: unknown = await model.generate(request, never).catch((thrown: unknown) => thrown);
+    const error: unknown = await answerOf(model, request, never).catch((thrown: unknown) => thrown);
     expect(seen[0]?.headers.authorization).toBe("Bearer sk-very-secret");
     expect(error).toMatchObject({ code: "TRIAD_MODEL_FAILED", message: expect.stringContaining("Incorrect API key provided: [key]") });
     expect(inspect(error, { depth: 9, showHidden: true })).not.toContain("very-secret");
@@ -197,7 +198,7 @@ describe("an openai-compatible model", () => {
     };
     const tools = [{ name: "weather", description: "of a town", inputSchema: z.object({ town: z.string() }) }];
     const pieces: string[] = [];
-    const got = await (await compatible()).stream({ ...request, tools }, never, (piece) => pieces.push(piece));
+    const got = await answerOf(await compatible(), { ...request, tools }, never, (piece) => pieces.push(piece));
     const calls = [{ id: "call-1", name: "weather", input: { town: "Ely" } }];
     expect([got, pieces]).toEqual([{ text: "let me look", tokensIn: 9, tokensOut: 4, calls }, ["let me look"]]);
   });
@@ -208,7 +209,7 @@ describe("an openai-compatible model", () => {
       open = response.writeHead(200, { "content-type": "text/event-stream" });
       response.write(chunk({ choices: [{ index: 0, delta: { content: "hi" } }] }));
     };
-    await expect((await compatible()).stream(request, never, () => void open?.destroy())).rejects.toMatchObject({
+    await expect(answerOf(await compatible(), request, never, () => void open?.destroy())).rejects.toMatchObject({
       code: "TRIAD_MODEL_FAILED",
       message: expect.stringMatching(/the answer broke off or cannot be read: .*closed/),
       details: { retryable: true },
@@ -222,13 +223,13 @@ describe("an openai-compatible model", () => {
       setTimeout(() => response.destroy(), 20);
     };
     const lost = { code: "TRIAD_MODEL_FAILED", details: { status: null, retryable: true } };
-    await expect((await compatible()).stream(request, never, () => undefined)).rejects.toMatchObject(lost);
+    await expect(answerOf(await compatible(), request, never, () => undefined)).rejects.toMatchObject(lost);
     handler = (_call, response) => {
       response.writeHead(200, { "content-type": "application/json" });
       response.write('{"choices":');
       setTimeout(() => response.destroy(), 20);
     };
-    await expect((await compatible()).generate(request, never)).rejects.toMatchObject(lost);
+    await expect(answerOf(await compatible(), request, never)).rejects.toMatchObject(lost);
   });
 
   test.each([
@@ -241,7 +242,7 @@ describe("an openai-compatible model", () => {
       response.writeHead(429, { "content-type": "application/json", ...headers });
       response.end(JSON.stringify({ error: { message: "Rate limit reached" } }));
     };
-    const error: unknown = await (await compatible()).stream(request, never, () => undefined).catch((thrown: unknown) => thrown);
+    const error: unknown = await answerOf(await compatible(), request, never, () => undefined).catch((thrown: unknown) => thrown);
     expect((error as { details: unknown }).details).toEqual({
       status: 429,
       retryable: true,
@@ -261,7 +262,7 @@ describe("an openai-compatible model", () => {
       response.end(JSON.stringify({ error: { message: "who are you?" } }));
     };
     const words = async (env: Record<string, string>): Promise<string> =>
-      (await compatible(env)).generate(request, never).then(
+      answerOf(await compatible(env), request, never).then(
         () => "",
         (error: Error) => error.message,
       );
@@ -284,7 +285,7 @@ describe("an openai-compatible model", () => {
       } else response.end(JSON.stringify({ id: "1", object: "chat.completion", choices: [{ ...end, message: { content: "hi" } }] }));
     };
     const model = await compatible();
-    for (const answered of [await model.generate(request, never), await model.stream(request, never, () => undefined)])
+    for (const answered of [await answerOf(model, request, never), await answerOf(model, request, never, () => undefined)])
       expect([answered.text, answered.cutShort]).toEqual(["hi", cutShort]);
   });
 
@@ -293,7 +294,7 @@ describe("an openai-compatible model", () => {
       teamUrl: import.meta.url,
       env: {},
     });
-    await expect(model.generate(request, never)).rejects.toMatchObject({ code: "TRIAD_MODEL_FAILED", details: { retryable: true } });
+    await expect(answerOf(model, request, never)).rejects.toMatchObject({ code: "TRIAD_MODEL_FAILED", details: { retryable: true } });
   });
 
   test("rejects an aborted request with the reason of the abort", async () => {
@@ -302,7 +303,7 @@ describe("an openai-compatible model", () => {
       const controller = new AbortController();
       const model = await compatible();
       const pending =
-        call === "generate" ? model.generate(request, controller.signal) : model.stream(request, controller.signal, () => undefined);
+        call === "generate" ? answerOf(model, request, controller.signal) : answerOf(model, request, controller.signal, () => undefined);
       const reason = new Error("cancelled");
       setTimeout(() => controller.abort(reason), 30);
       await expect(pending).rejects.toBe(reason);
@@ -346,13 +347,13 @@ describe("a replay model", () => {
       '{"key":"k","text":"two  words ","usage":{"tokensIn":1,"tokensOut":2}}\n\n{"key":"bare","text":""}\n',
     );
     const model = await createModel("replay:answers.jsonl", { teamUrl, env: {} });
-    expect(await model.generate(request, never)).toEqual({ text: "two  words ", tokensIn: 1, tokensOut: 2 });
+    expect(await answerOf(model, request, never)).toEqual({ text: "two  words ", tokensIn: 1, tokensOut: 2 });
     const pieces: string[] = [];
-    await model.stream(request, never, (piece) => pieces.push(piece));
+    await answerOf(model, request, never, (piece) => pieces.push(piece));
     expect(pieces.join("")).toBe("two  words ");
     expect(pieces.length).toBe(2);
-    expect(await model.generate({ ...request, key: "bare" }, never)).toEqual({ text: "", tokensIn: 0, tokensOut: 0 });
-    await expect(model.generate({ ...request, key: "other" }, never)).rejects.toMatchObject({ code: "TRIAD_REPLAY_MISS" });
+    expect(await answerOf(model, { ...request, key: "bare" }, never)).toEqual({ text: "", tokensIn: 0, tokensOut: 0 });
+    await expect(answerOf(model, { ...request, key: "other" }, never)).rejects.toMatchObject({ code: "TRIAD_REPLAY_MISS" });
   });
 
   test("refuses a missing file and a file with an invalid line", async () => {
@@ -367,7 +368,7 @@ describe("a replay model", () => {
     const text = '{"key":"k","text":"größer"}\r\n\r\n';
     writeFileSync(join(folder, "saved.jsonl"), `\ufeff${text}`);
     const model = await createModel("replay:saved.jsonl", { teamUrl, env: {} });
-    expect((await model.generate(request, never)).text).toBe("größer");
+    expect((await answerOf(model, request, never)).text).toBe("größer");
     writeFileSync(join(folder, "saved.jsonl"), text, "latin1");
     await expect(createModel("replay:saved.jsonl", { teamUrl, env: {} })).rejects.toThrow(/is not UTF-8: save it again as UTF-8/);
   });

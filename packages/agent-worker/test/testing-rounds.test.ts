@@ -50,7 +50,7 @@ describe("a conversation", () => {
     expect(await chat.say("3A")).toMatchObject({ agents: ["seats"], status: "waiting" });
     expect(await chat.answer("yes")).toMatchObject({ output: "It is yours.", toolCalls: [{ name: "holdSeat" }] });
     expect([world, chat.facts]).toEqual([["find", "hold 3A on LH7 of ada"], { flight: "LH7 of ada" }]);
-    expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain("triage called findTrip");
+    expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain('"toolName":"findTrip"');
   });
 
   test("lets a stand-in set facts, and `*` leaves the calls of agents alone", async () => {
@@ -164,7 +164,7 @@ describe.each([{ amount: 650 }, { amount: "many" }, {}])("a call with %j, which 
     ],
   });
   const model = [calling("refund", input), calling("refund", { amount: 65 }), "Paid."];
-  const complaint = /Invalid input for tool refund: amount/;
+  const complaint = /Invalid input for tool refund: .*amount/;
 
   test("is refused in a conversation, and the model can correct it", async () => {
     const chat = testConversation(shop, { model });

@@ -6,7 +6,7 @@ type Request = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Message = Request["prompt"][number];
 type Answer = { readonly text: string } | { readonly tool: string; readonly input?: object };
 
-/** What the customer wrote. Triad's notes about the calls of other agents are left out. */
+/** What the customer wrote. Triad's notes are left out. */
 function wordsOf(message: Message): string {
   const parts = message.role === "user" ? message.content : [];
   return parts.map((part) => (part.type === "text" ? part.text.replace(/<triad>.*?<\/triad>/gs, "").trim() : "")).join("");

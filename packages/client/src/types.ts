@@ -48,6 +48,7 @@ export type {
   QuestionFilter,
   QuestionList,
   RatingView,
+  RequestView,
   ScheduleView,
   ScoreView,
   SkillView,

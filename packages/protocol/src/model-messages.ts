@@ -86,9 +86,15 @@ function cutShortOf({ cutShort, finishReason }: Fields): string | undefined {
   return reason === "filter" || reason === "content-filter" ? "The provider withheld the rest of the answer." : undefined;
 }
 
-/** Undefined if the record has no prompt, as when an agent's own call has the name of a model call. */
-export function modelCallWords({ input = "", output }: Pick<EffectView, "input" | "output">): ModelCallWords | undefined {
-  const whole = parsedJson(input);
+/** Undefined if the record has no prompt, as when an agent's own call of an earlier release has the name of a model call. */
+export function modelCallWords({
+  input = "",
+  output,
+  request,
+}: Pick<EffectView, "input" | "output" | "request">): ModelCallWords | undefined {
+  const tools = request === undefined || request.tools.length === 0 ? {} : { tools: request.tools };
+  const whole =
+    request === undefined ? parsedJson(input) : { system: request.instructions, messages: request.messages, ...request.settings, ...tools };
   const { model: _model, key: _key, system, prompt, messages = prompt, rounds, ...settings } = fieldsOf(whole ?? jsonBeginning(input));
   if (messages === undefined) return undefined;
   const sent = [

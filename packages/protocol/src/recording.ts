@@ -14,6 +14,8 @@ const event = z.object({
   text: z.string(),
   /** Set if the transcript has only the beginning of the text. */
   whole: optional(z.string()),
+  user: optional(z.string()),
+  messages: optional(z.string()),
   facts: factsDeltaSchema,
 });
 

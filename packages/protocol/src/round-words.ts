@@ -1,11 +1,8 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "./api-types.ts";
+import { messagesOf, partsIn, textIn } from "./conversation/index.ts";
 import { textOf } from "./effect-kinds.ts";
 import type { Json } from "./json.ts";
-import { jsonBeginning, parsedJson } from "./json-beginning.ts";
-
-/** The author of what the cluster itself tells a conversation, in an `observed` event with a step. No agent can have this name. */
-export const CLUSTER_VOICE = "[triad]";
 
 export interface CallWords {
   readonly tool: string;
@@ -24,35 +21,18 @@ export interface RoundWords {
   readonly reply: string | undefined;
 }
 
-/** An event's text may be only the beginning, so any field may be missing. */
-interface Stored {
-  readonly summary?: string;
-  readonly text?: string;
-  readonly calls?: readonly { readonly name?: string; readonly input?: Json }[];
-  readonly results?: readonly Json[];
-  readonly outputs?: readonly ({ readonly value?: Json } | null)[];
-  readonly failed?: readonly number[];
-  readonly reply?: string;
-}
-
-/** @param json the text of a `round` event */
+/** @param json the text of a `round` event, or its beginning */
 export function roundWords(json: string): RoundWords {
-  const {
-    summary,
-    text = "",
-    calls = [],
-    results,
-    outputs,
-    failed = [],
-    reply,
-  } = (parsedJson(json) ?? jsonBeginning(json) ?? {}) as Stored;
-  const words = calls.map(({ name = "", input = {} }, i): CallWords => {
-    const told = outputs?.[i]?.value ?? results?.[i];
-    const hasFailed = failed.includes(i);
-    const result = hasFailed ? ((told as { readonly error?: Json } | null | undefined)?.error ?? told) : told;
-    return { tool: name, input, result: result === undefined ? "" : textOf(result), hasFailed };
+  const messages = messagesOf({ type: "round", by: "", text: json });
+  const results = partsIn(messages, "tool-result");
+  const calls = partsIn(messages, "tool-call").map(({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
+    const { type = "", value } = results.find((result) => result.toolCallId === toolCallId)?.output ?? {};
+    const hasFailed = type.startsWith("error");
+    const result = hasFailed ? ((value as { readonly error?: Json } | null | undefined)?.error ?? value) : value;
+    return { tool: toolName, input: used, result: result === undefined ? "" : textOf(result), hasFailed };
   });
-  return { isSummary: summary !== undefined, text: summary ?? text, calls: words, reply };
+  const [summary] = partsIn(messages, "summary");
+  return { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls, reply: partsIn(messages, "again")[0]?.text };
 }
 
 /** Such as `One moment. find({"id":7}) → LH 400`. */

@@ -4,13 +4,11 @@
  */
 import { z } from "zod";
 import { storedBodySchema } from "./body.ts";
+import { REFUSED } from "./conversation/index.ts";
 import { ALL_EVENT_TYPES } from "./enums.ts";
 import { fileSchema } from "./files.ts";
 import { FILES_MAX, FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "./limits.ts";
-import { factsDeltaSchema, list, optional, type Shape, text, whole } from "./schema-parts.ts";
-
-/** The text of the `ended` event of a task whose message a guardrail has refused. */
-export const REFUSED = "refused";
+import { factsDeltaSchema, id, list, optional, type Shape, text, whole } from "./schema-parts.ts";
 
 export const eventSchema = z.object({
   /** From 1, without gaps. */
@@ -34,8 +32,25 @@ export const eventSchema = z.object({
   facts: factsDeltaSchema,
   /** The files that came with a user's message. The event's id covers them too. From feature level 3. */
   files: optional(list(fileSchema, FILES_MAX, 1)),
+  /**
+   * The person who wrote a user's message. From feature level 4, like `messages`. The event's id covers neither, because workers of level 3 drop both before they
+   * verify it.
+   */
+  user: optional(text(NAME_LENGTH_MAX)),
+  /** What the cluster tells models in place of `text`, as JSON: calls that no round has, and an answer that was stopped. Read it with `messagesOf`. */
+  messages: optional(text(INLINE_BODY_BYTES_MAX)),
 });
 export interface TranscriptEvent extends Shape<typeof eventSchema> {}
+
+/** A message that a task brings along. One from the conversation of its caller keeps its author, its files and its calls. */
+export type Heard = Pick<TranscriptEvent, "by" | "text" | "user" | "files" | "messages">;
+
+/** Of a stopped answer. As JSON, it fits an event in any script. */
+export const SHOWN_LENGTH_MAX = 20_000;
+
+export const noteShown = z.object({ type: z.literal("NoteShown"), task: id, step: whole, text: text(SHOWN_LENGTH_MAX) });
+/** What a running step has streamed. If its task ends before the step, the conversation keeps this text. From feature level 4. */
+export interface NoteShown extends Shape<typeof noteShown> {}
 
 /** The events that are part of the talk: no rounds of models, and nothing of a task whose message a guardrail has refused. */
 export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(events: readonly E[]): readonly E[] {

@@ -9,6 +9,9 @@ import { z } from "zod";
 type Prompt = Parameters<MockLanguageModelV4["doGenerate"]>[0]["prompt"];
 type Said = readonly [text: string, tool?: string, input?: object];
 
+/** The stream of this answer does not end. */
+const ENDLESS = "Once upon a time";
+
 function answerTo(prompt: Prompt): Said {
   const parts = prompt.flatMap(({ role, content }) => (typeof content === "string" ? [] : content.map((part) => ({ role, part }))));
   const texts = parts.map(({ role, part }) => (role === "user" && part.type === "text" ? part.text : ""));
@@ -22,11 +25,13 @@ function answerTo(prompt: Prompt): Said {
   if (agent === "counter") return results.at(-1)?.includes("enough") === true ? ["Counted."] : ["", "count"];
   if (agent === "typist") return results.length === 0 ? ["Looking.", "findTrip", { name: "Ada" }] : ['{"flight":"LH400"}'];
   if (word === "find") return results.length === 0 ? ["Looking.", "findTrip", { name: rest }] : [`${rest} flies with LH400.`];
+  if (word === "tell") return [ENDLESS];
+  if (word === "repeat") return [JSON.stringify(prompt.findLast(({ role }) => role === "assistant")?.content)];
   if (word === "ask") return ["", "transfer_to_asker"];
   if (word === "slow") return ["Waiting.", "wait", { file: rest }];
   if (word === "seat" && agent === "triage") return ["One moment.", "transfer_to_seats"];
   if (word === "seat") return results.length === 0 ? ["I hold it.", "holdSeat", { seat: "3A" }] : ["3A is yours."];
-  const calls = JSON.stringify(prompt).match(/"type":"tool-result"|called \w+\(/g)?.length ?? 0;
+  const calls = JSON.stringify(prompt).match(/"type":"tool-result"/g)?.length ?? 0;
   return [`${agent} heard ${heard.map((text) => text.split(" ")[0]).join(", ")}; calls: ${calls}`];
 }
 
@@ -48,6 +53,7 @@ const model = new MockLanguageModelV4({
     const { text, calls, end } = answerOf(prompt);
     const words = text.split(/(?= )/).map((delta) => ({ type: "text-delta" as const, id: "t", delta }));
     const said = [{ type: "text-start" as const, id: "t" }, ...words, { type: "text-end" as const, id: "t" }];
+    if (text === ENDLESS) return { stream: new ReadableStream({ start: (out) => said.slice(0, -1).map((part) => out.enqueue(part)) }) };
     const chunks = [...said, ...calls, { type: "finish" as const, ...end }];
     return { stream: simulateReadableStream({ chunks, initialDelayInMs: null, chunkDelayInMs: null }) };
   },

@@ -1,8 +1,14 @@
 /** What steps use of other protocols and libraries. Each is loaded when a step first needs it. */
 import type { SdkPorts } from "../services/ports.ts";
 
+/** Kept, because each `import()` asks the loader, and a model is asked in every round. */
+let asking: typeof import("./models/ask-sdk.ts") | undefined;
+
 export const LAZY_SDK: SdkPorts = {
-  asModel: async (model) => (await import("./models/as-sdk-model.ts")).asSdkModel(model),
+  ask: async (...call) => {
+    asking ??= await import("./models/ask-sdk.ts");
+    return asking.askModel(...call);
+  },
   mcp: async (server) => (await import("./mcp/mcp-tools.ts")).mcpLink(server),
   a2a: async (...link) => new (await import("./a2a/a2a-link.ts")).A2aLink(...link),
 };

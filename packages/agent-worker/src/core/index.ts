@@ -1,4 +1,5 @@
 /** The worker's pure modules: templates, views, actors, supervision, triples, and the verification of transcripts. */
+export { fileLine, filesIn, splitAtFiles, withFileLines } from "@triad/protocol";
 export { type ActorInput, type ActorOutput, type ActorState, IDLE_ACTOR, stepActor } from "./actor/actor.ts";
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
@@ -18,7 +19,7 @@ export { parseTemplate } from "./template/parse-template.ts";
 export { renderTemplate, type SlotValues } from "./template/render-template.ts";
 export type { Template } from "./template/template.ts";
 export { garbledAt, PieceJoiner, textsIn, wholeCharacters } from "./text/broken-text.ts";
-export { fileLine, filesIn, splitAtFiles, withFileLines } from "./text/file-lines.ts";
+export { beforeNote, NoteFilter } from "./text/forged-notes.ts";
 export { ThoughtFilter, withoutThoughts } from "./text/thoughts.ts";
 export { countTokens } from "./tokens.ts";
 export { KeptTranscripts } from "./transcript/kept-transcripts.ts";

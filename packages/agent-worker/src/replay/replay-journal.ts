@@ -103,7 +103,7 @@ export class ReplayJournal extends EffectJournal {
       owner.live.modelCalls++;
       return unsealed(invoke);
     }
-    if (work === "note" || name === "needsApproval") return invoke();
+    if (work === "note") return invoke();
     if (readOnly !== true) return owner.stop("other actions", `${shown(name)} was not called like this before`);
     if (!owner.liveReads) return owner.stop("unknown", `${shown(name)} only reads, but this call is not recorded; --live-reads makes it`);
     owner.live.reads++;

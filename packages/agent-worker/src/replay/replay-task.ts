@@ -1,6 +1,6 @@
 /** Replays one task, and compares it with the past: first what the team did, then what it said. */
 import { isDeepStrictEqual } from "node:util";
-import { AS_WRITTEN, type RecordedCall, type Recording, recordingSchema, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import { AS_WRITTEN, hasOnlyAsked, type RecordedCall, type Recording, recordingSchema, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { TeamDefinition } from "../define.ts";
 import { textToValue } from "../services/effects/stored-value.ts";
@@ -91,7 +91,7 @@ const NOT_MADE = "it has no result";
 function scoredCalls({ kind, agent, name, input, value, error, approves }: RecordedCall): readonly ScoredCall[] {
   if (approves !== undefined && value === undefined && error === undefined)
     return [{ agent, name: approves.name, input: parsed(approves.input), error: NOT_MADE }];
-  if (kind !== "deed") return [];
+  if (kind !== "deed" || hasOnlyAsked(value ?? "")) return [];
   const ended = value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parsed(value) };
   return [{ agent, name: plainName(name), input: parsed(input), ...ended }];
 }

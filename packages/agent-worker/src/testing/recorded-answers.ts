@@ -7,10 +7,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Json, TriadError } from "@triad/protocol";
+import { type Json, parsedJson, TriadError } from "@triad/protocol";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import type { Model, ModelAnswer, ModelRequest } from "../services/model.ts";
+import type { Asked, Model, ModelAnswer, ModelRequest } from "../services/model.ts";
+import { answeringModel, inOnePiece } from "../services/models/answering-model.ts";
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;
@@ -39,28 +40,22 @@ export function recordedAnswers(file: string | URL): RecordedAnswers {
   return { answersFile: file instanceof URL ? fileURLToPath(file) : resolve(file) };
 }
 
-/** @param real the agent's own model, used only for recording */
-export function modelOfAnswers({ answersFile }: RecordedAnswers, real: () => Promise<Model>): Model {
-  const generate = async (request: ModelRequest, signal: AbortSignal): Promise<ModelAnswer> => {
+/** @param real asks the agent's own model, only for recording */
+export function modelOfAnswers({ answersFile }: RecordedAnswers, real: (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>): Model {
+  const answerTo = async ({ request, released }: Asked, signal: AbortSignal): Promise<ModelAnswer> => {
     const question = questionOf(request);
-    const found = readEntries(answersFile).find((entry) => sameQuestion(entry, question));
+    const entries = readEntries(answersFile);
+    const entryFor = (sought: Question): Entry | undefined =>
+      entries.find((entry) => sameQuestion(entry, sought)) ?? entries.find((entry) => sameQuestion(plain(entry), plain(sought)));
+    const found = entryFor(question) ?? (released && entryFor(questionOf(released())));
     if (found !== undefined) return answerOf(found);
     if (!process.env[RECORD]) throw missing(answersFile, question);
-    const answer = await (await real()).generate(request, signal);
+    const answer = await real({ request }, signal);
     // Read again, because other calls may have been recorded in the meantime.
     write(answersFile, [...readEntries(answersFile), { ...question, ...entryOf(answer) }]);
     return answer;
   };
-  return {
-    label: "recorded answers",
-    findsByResults: true,
-    generate,
-    stream: async (request, signal, piece) => {
-      const answer = await generate(request, signal);
-      piece(answer.text);
-      return answer;
-    },
-  };
+  return { ...answeringModel("recorded answers", inOnePiece(answerTo)), findsByResults: true };
 }
 
 type Question = Pick<Entry, "system" | "asked" | "after">;
@@ -79,6 +74,19 @@ function questionOf({ system, prompt, messages, rounds = [] }: ModelRequest): Qu
 
 const sameQuestion = (a: Question, b: Question): boolean =>
   JSON.stringify([a.system, a.asked, a.after]) === JSON.stringify([b.system, b.asked, b.after]);
+
+const UNKEPT: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "input"]);
+
+/** A file keeps only the text and the calls of an answer. So a replayed history lacks the thoughts and the ids that the recorded one had. */
+function plain(question: Question): Question {
+  const messages = parsedJson(question.asked);
+  if (!Array.isArray(messages)) return question;
+  const asked = JSON.stringify(messages, function (this: { readonly type?: string }, name, field: unknown) {
+    if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? "")) return undefined;
+    return name === "content" && Array.isArray(field) ? field.filter((part: typeof this | null) => part?.type !== "reasoning") : field;
+  });
+  return { ...question, asked };
+}
 
 function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry): ModelAnswer {
   return {

@@ -6,7 +6,7 @@
  * - A step that called something runs once more from its records (second-run.ts).
  */
 import { journalAfter, placeStep } from "@triad/coordinator/memory";
-import { type Dispatch, type ErrorCode, type JournalEntry, limits, type NegotiationManifest } from "@triad/protocol";
+import { type Dispatch, type ErrorCode, type JournalEntry, limits, type NegotiationManifest, releasedText } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../define.ts";
 import { drawnSoFar } from "../services/effects/guesses/randomness.ts";
@@ -126,7 +126,7 @@ class Attempt {
     if (this.last?.dispatch.fence === fence) this.last.outcome = outcome;
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
       const { round = "", goesOn, facts, usage } = outcome;
-      this.rounds.push({ round, goesOn, facts, usage });
+      this.rounds.push({ round: releasedText(round), goesOn, facts, usage });
       return true;
     }
     this.isOver ||= outcome.kind === "finished" || outcome.kind === "failed";

@@ -3,7 +3,8 @@ import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
 import { countTokens } from "../core/index.ts";
 import type { AgentDefinition } from "../define.ts";
-import type { Embed, Model, ModelAnswer, ModelRequest } from "../services/model.ts";
+import type { CallOptions, Embed, Model, ModelRequest } from "../services/model.ts";
+import { answeringModel, askedIn, inOnePiece, OWN_PROVIDER } from "../services/models/answering-model.ts";
 import type { SdkPorts } from "../services/ports.ts";
 import { builtInVector } from "../text-vectors.ts";
 import type { AnyModel } from "../turn.ts";
@@ -23,32 +24,25 @@ export interface TestAdapters {
 
 export function modelsOf(script: ModelScript | RecordedAnswers | undefined, adapters: TestAdapters): ModelOf {
   if (script === undefined) return adapters.of;
-  if ("answersFile" in script) return async (agent, other) => modelOfAnswers(script, () => adapters.real(agent, other, script.answersFile));
+  if ("answersFile" in script)
+    return async (agent, other) =>
+      modelOfAnswers(script, async (...call) => adapters.sdk.ask(await adapters.real(agent, other, script.answersFile), ...call));
   let calls = 0;
   return async ({ name: agent }) =>
-    modelOfFunction(async (request) => {
-      const n = ++calls;
-      const said = typeof script === "function" ? await script(request, { agent }) : script[n - 1];
-      if (said === undefined) {
-        const message = `the test's \`model\` has no answer for call ${n}, of the agent "${agent}"`;
-        throw new TriadError("TRIAD_REPLAY_MISS", message, { retryable: false });
-      }
-      const { text = "", calls: wanted, ...rest } = typeof said === "string" ? { text: said } : said;
-      const tools = wanted?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
-      return { tokensIn: countTokens(request.prompt), tokensOut: countTokens(text), ...rest, text, ...(tools && { calls: tools }) };
-    });
-}
-
-function modelOfFunction(answer: (request: ModelRequest) => Promise<ModelAnswer>): Model {
-  return {
-    label: "scripted",
-    generate: answer,
-    async stream(request, _signal, piece) {
-      const given = await answer(request);
-      piece(given.text);
-      return given;
-    },
-  };
+    answeringModel(
+      "scripted",
+      inOnePiece(async ({ request }) => {
+        const n = ++calls;
+        const said = typeof script === "function" ? await script(request, { agent }) : script[n - 1];
+        if (said === undefined) {
+          const message = `the test's \`model\` has no answer for call ${n}, of the agent "${agent}"`;
+          throw new TriadError("TRIAD_REPLAY_MISS", message, { retryable: false });
+        }
+        const { text = "", calls: wanted, ...rest } = typeof said === "string" ? { text: said } : said;
+        const tools = wanted?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
+        return { tokensIn: countTokens(request.prompt), tokensOut: countTokens(text), ...rest, text, ...(tools && { calls: tools }) };
+      }),
+    );
 }
 
 /** The router's own vectors of texts, in place of those of a model. */
@@ -60,16 +54,14 @@ const embedSimulated: Embed = async (texts) => ({
 
 /** The same model, which tells of its requests. */
 export function watchedModel(model: Model, asked: (request: ModelRequest) => void): Model {
+  const { sdk } = model;
+  const watched = (options: CallOptions): CallOptions => {
+    if (options.asked !== undefined || sdk.provider === OWN_PROVIDER) asked(askedIn(options).request);
+    return options;
+  };
   return {
     embed: embedSimulated,
     ...model,
-    generate(request, signal) {
-      asked(request);
-      return model.generate(request, signal);
-    },
-    stream(request, signal, piece) {
-      asked(request);
-      return model.stream(request, signal, piece);
-    },
+    sdk: { ...sdk, doGenerate: (options) => sdk.doGenerate(watched(options)), doStream: (options) => sdk.doStream(watched(options)) },
   };
 }

@@ -1,5 +1,5 @@
 /** The journal of a step in a test. It runs stand-ins in place of the step's own functions, and notes the calls. */
-import { type Dispatch, OWN_CALL, TOOL_PREFIX } from "@triad/protocol";
+import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
 import type { ToolContext } from "../define-tool.ts";
 import { questionIn } from "../services/calls/tool-question.ts";
 import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../services/effects/effect-call.ts";
@@ -21,9 +21,6 @@ export interface JournalWatch {
   fail(error: unknown): void;
 }
 
-/** The effects of a call of an agent elsewhere. Its stand-in replaces the whole agent. */
-const A2A_NAME = /^a2a\.(?:send|open|wait|answer)$/;
-
 export class WatchedJournal extends EffectJournal {
   private readonly agent: string;
   private readonly watch: JournalWatch;
@@ -40,15 +37,16 @@ export class WatchedJournal extends EffectJournal {
     // The effects of an undo call the functions that were replaced when the step's code reached them.
     if (undoing === null || kind.endedBy !== "worker" || kind.work === "model" || typeof name !== "string")
       return super.run(call, invoke, undoing);
-    if (A2A_NAME.test(name)) return super.run(call, invoke);
+    // The stand-in of an agent elsewhere replaces the whole agent.
+    if (call.kind === "message" || call.kind === "poll") return super.run(call, invoke);
     const { standIns } = this.watch;
     standIns.use(name);
-    const isDeed = kind.work === "deed" && name !== "needsApproval";
+    const isDeed = kind.work === "deed";
     const standIn = isDeed ? standIns.ofDeed(name) : standIns.named(name);
     const undo = call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
     if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
     const seen: Writable<EffectRun> = { name, input, key: undefined, result: undefined, error: undefined };
-    if (call.kind === OWN_CALL && isDeed) this.watch.effects.push(seen);
+    if (call.kind === "effect") this.watch.effects.push(seen);
     const replaced: Invoke = (key) => {
       seen.key = key;
       if (standIn !== undefined) return standIn(input, key);

@@ -19,7 +19,7 @@ describe("a task that waits for an approval", () => {
     await chat.say("And 9C for my son.", SEATS);
     expect((await chat.answer("yes", asked)).output).toBe("Paid.");
     expect(world).toEqual(["hold 3A on LH400", "hold 9C on LH400", "pay 3A"]);
-    expect(lines(chat.modelRequests[2]).join("\n")).toMatch(/<triad>[^<]*pay[^<]*<\/triad>/);
+    expect(lines(chat.modelRequests[2]).join("\n")).toMatch(/assistant: pay\({}\)\ntool: .*no answer yet.*\nuser: <triad>[^<]*waits/);
   });
 
   test("tells the model of a refusal", async () => {

@@ -8,9 +8,10 @@ import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.
 import type { ModelCall, StepOutcome } from "../../src/services/ports.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
 import { StepRunner } from "../../src/services/steps/step-runner.ts";
-import { dispatchOf, NO_SDK, sha256, until } from "../support/make.ts";
+import { dispatchOf, sha256, until } from "../support/make.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryJournal } from "../support/memory-journal.ts";
+import { fakeModel, MODELS_ONLY } from "../support/models.ts";
 
 type Step = AgentConfig["step"];
 
@@ -32,7 +33,7 @@ class Starts {
       const said = model(request);
       return typeof said === "string" ? { text: said, tokensIn: 3, tokensOut: 2 } : said;
     };
-    const fake: Model = { label: "fake", generate: answer, stream: answer };
+    const fake: Model = fakeModel("fake", answer);
     const unasked = () => Promise.reject(new Error("nobody was to be asked"));
     const nobody = { read: unasked, readBody: unasked, ask: unasked };
     this.runner = new StepRunner(
@@ -44,7 +45,7 @@ class Starts {
         log: pino({ level: "silent" }),
         nowMs: () => this.clock.monotonicMs(),
         model: () => Promise.resolve(fake),
-        sdk: NO_SDK,
+        sdk: MODELS_ONLY,
         emit: (_fence, text) => void this.deltas.push(text),
         modelCalled: (call) => void this.modelCalls.push(call),
       },

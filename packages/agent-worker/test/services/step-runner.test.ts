@@ -8,9 +8,10 @@ import type { Model } from "../../src/services/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/services/ports.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
 import { SETTLE_GRACE_MS, StepRunner } from "../../src/services/steps/step-runner.ts";
-import { chainOf, dispatchOf, NO_SDK, sha256, until } from "../support/make.ts";
+import { chainOf, dispatchOf, sha256, until } from "../support/make.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryJournal } from "../support/memory-journal.ts";
+import { fakeModel, MODELS_ONLY } from "../support/models.ts";
 
 type Step = AgentConfig["step"];
 
@@ -58,7 +59,7 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
       nowMs: () => clock.monotonicMs(),
       sleep: (ms) => new Promise<void>((resolve) => clock.schedule(ms, resolve)),
       model: () => (model ? Promise.resolve(model) : Promise.reject(new Error("no model"))),
-      sdk: NO_SDK,
+      sdk: MODELS_ONLY,
       emit: (_fence, text) => deltas.push(text),
       modelCalled: (call) => calls.push(call),
     },
@@ -349,7 +350,7 @@ describe("a step that times out or is aborted", () => {
         ? Promise.reject(new TriadError("TRIAD_MODEL_FAILED", "status 429", { status: 429, retryable: true, retryAfterMs: 5_000 }))
         : new Promise(() => undefined);
     const ask: Step = async (turn) => turn.finish({ output: (await turn.generate()).text });
-    const b = bench((turn) => (turn.input === "ask" ? ask(turn) : patient(turn)), {}, { label: "busy", generate, stream: generate });
+    const b = bench((turn) => (turn.input === "ask" ? ask(turn) : patient(turn)), {}, fakeModel("busy", generate));
     b.runner.run(dispatchOf(1, "a", "ask"));
     await until(() => calls === 1, "the first call");
     await b.clock.advance(3_300);
@@ -439,14 +440,11 @@ describe("the turn of a step", () => {
 });
 
 describe("turn.generate", () => {
-  const model: Model = {
-    label: "fake",
-    generate: async (request) => ({ text: `answer to ${request.prompt}`, tokensIn: 1_000_000, tokensOut: 500_000 }),
-    stream: async (_request, _signal, piece) => {
-      for (const part of ["a", "b"]) piece(part);
-      return { text: "ab", tokensIn: 1, tokensOut: 2 };
-    },
-  };
+  const model = fakeModel("fake", async (request, _signal, piece) => {
+    if (piece === undefined) return { text: `answer to ${request.prompt}`, tokensIn: 1_000_000, tokensOut: 500_000 };
+    for (const part of ["a", "b"]) piece(part);
+    return { text: "ab", tokensIn: 1, tokensOut: 2 };
+  });
 
   test("uses the agent's prompt by default, adds up usage and cost, and streams if requested", async () => {
     const b = bench(
@@ -479,14 +477,10 @@ describe("the budget of a task", () => {
   const price = { inputUsdPerMillion: 1_000, outputUsdPerMillion: 1_000 };
   const answered = { text: "said", tokensIn: 900, tokensOut: 100 };
   let asked = 0;
-  const model: Model = {
-    label: "m",
-    generate: async () => {
-      asked++;
-      return answered;
-    },
-    stream: async () => answered,
-  };
+  const model = fakeModel("m", async () => {
+    asked++;
+    return answered;
+  });
   const spend = async (budgetLeftUsd: number, times: number, more: Partial<AgentConfig> = { price }): Promise<StepOutcome | undefined> => {
     asked = 0;
     const step = async (turn: Turn) => {
@@ -508,15 +502,11 @@ describe("the budget of a task", () => {
   test("gives the same decisions in a repeated start, although the calls ended in another order", async () => {
     const slow = Promise.withResolvers<void>();
     let calls = 0;
-    const paced: Model = {
-      label: "m",
-      generate: async ({ prompt }) => {
-        calls++;
-        if (prompt === "slow") await slow.promise;
-        return answered;
-      },
-      stream: async () => answered,
-    };
+    const paced = fakeModel("m", async ({ prompt }) => {
+      calls++;
+      if (prompt === "slow") await slow.promise;
+      return answered;
+    });
     const step = async (turn: Turn) => {
       const first = turn.generate({ prompt: "slow" });
       await turn.generate({ prompt: "quick" });

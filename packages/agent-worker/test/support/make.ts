@@ -11,7 +11,6 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import { eventIdOf } from "../../src/index.ts";
-import type { SdkPorts } from "../../src/services/ports.ts";
 
 export const sha256 = (bytes: Uint8Array): string => hash("sha256", bytes, "hex");
 
@@ -53,9 +52,6 @@ export function itemOf(
   const body: DispatchBody = { ...contents, since };
   return { no, fence, task, step, member, attempt, start, alone, conversation, agent, body: encodeDispatchBody(body) };
 }
-
-const unused = (): Promise<never> => Promise.reject(new Error("nobody uses the AI SDK here"));
-export const NO_SDK: SdkPorts = { asModel: unused, mcp: unused, a2a: unused };
 
 /** A transcript with a valid hash chain. Each line is a step of `by`. */
 export function chainOf(

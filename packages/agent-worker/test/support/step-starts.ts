@@ -8,7 +8,8 @@ import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../..
 import { commandOfOutcome } from "../../src/services/results/step-command.ts";
 import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
 import { type StepStart, startStep } from "../../src/testing/step-start.ts";
-import { NO_SDK, sha256 } from "./make.ts";
+import { sha256 } from "./make.ts";
+import { fakeModel, MODELS_ONLY } from "./models.ts";
 
 const STEP = { task: "t", conversation: "c", agent: "a", input: "in", step: 1, attempt: 1, events: [], facts: {}, effects: [] };
 const MANIFEST = manifestOf(defineTeam({ name: "t", agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }] }));
@@ -82,7 +83,7 @@ export class StepStarts {
   step: AgentConfig["step"];
   timeoutMs = 60_000;
   contextTokens = 65_536;
-  sdk: SdkPorts = NO_SDK;
+  sdk: SdkPorts = MODELS_ONLY;
   /** A test can replace it with the code of a release. */
   starter: typeof startStep = startStep;
   template = "{{input:text}}";
@@ -137,6 +138,6 @@ export class StepStarts {
       const said = await this.answer(request);
       return typeof said === "string" ? { text: said, tokensIn: 3, tokensOut: 2 } : said;
     };
-    return { label: "fake", generate: answer, stream: answer };
+    return fakeModel("fake", answer);
   }
 }

@@ -100,7 +100,7 @@ export async function runDataExport(flags: WhoseFlags): Promise<number> {
 
 /** The committed steps, and the one that is open or failed, if there is one. */
 async function stepsOf(client: TriadClient, { task, steps }: TaskView): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
-  const found = await Promise.all(steps.map(({ n }) => client.step(task, n)));
+  const found = await Promise.all(steps.map(({ n }) => client.step(task, n, { request: false })));
   try {
     return [...found, await client.step(task, steps.length + 1)];
   } catch (error) {

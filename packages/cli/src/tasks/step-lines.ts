@@ -79,7 +79,7 @@ function titleOf(step: ShownStep): string {
 const timeOf = (at: string): string => (at === "" ? "" : `${at.slice(11, 23)}  `);
 
 function effectLines(effect: EffectView, room: number): readonly string[] {
-  const { startedAt, endedAt, usage, error, outputBytes, state, call } = effect;
+  const { startedAt, endedAt, usage, error, outputBytes, state, call, request } = effect;
   const { title, input, output } = effectWords(effect);
   const { endedBy, operation } = effectKind(effect);
   const { sent = [] } = (operation === "chat" ? modelCallWords(effect) : undefined) ?? {};
@@ -98,8 +98,14 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   return [
     `${clip(title, Math.max(TITLE_COLUMNS_MIN, room - TIME_COLUMNS - facts.join(", ").length))}${facts.map((fact) => `, ${fact}`).join("")}`,
     ...(call === undefined ? [] : line(`task ${call.task}:`, call.status)),
+    ...(request === undefined ? [] : line("system:", request.instructions)),
+    ...line("tools:", (request?.tools ?? []).map((tool) => (tool as { readonly name: string }).name).join(", ")),
+    ...line("settings:", Object.keys(request?.settings ?? {}).length === 0 ? "" : JSON.stringify(request?.settings)),
     ...(sent.length > 1
-      ? sent.slice(-MESSAGES_SHOWN).flatMap((one) => line(`${one.role || "note"}:`, messageText(one)))
+      ? sent
+          .slice(request === undefined ? 0 : 1)
+          .slice(-MESSAGES_SHOWN)
+          .flatMap((one) => line(`${one.role || "note"}:`, messageText(one)))
       : line(isQuestion ? "asked:" : "with:", input)),
     ...line(`${isQuestion ? "answered" : "gave"}${by}${size}:`, output),
     ...(effect.facts === undefined ? [] : line("changed facts:", JSON.stringify(effect.facts))),

@@ -1,5 +1,5 @@
 /** What the step that computes a score is told about the scored task, beside the conversation. */
-import { type DispatchBody, effectKind, SCORED_CALLS_MAX, type ScoredDispatch, TOOL_PREFIX } from "@triad/protocol";
+import { calledName, type DispatchBody, hasOnlyAsked, isAgentsDeed, SCORED_CALLS_MAX, type ScoredDispatch } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 
@@ -34,7 +34,12 @@ function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents
     if (agent == null) continue;
     if (agents[0] !== agent) agents.unshift(agent);
     for (const effect of room > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
-      if (effectKind(effect).work !== "deed" || effect.undoes !== undefined) continue;
+      if (
+        !isAgentsDeed(effect) ||
+        hasOnlyAsked(effect.outcome?.kind === "returned" ? effect.outcome.value : "") ||
+        effect.undoes !== undefined
+      )
+        continue;
       const call = callOf(agent, effect);
       room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
@@ -43,8 +48,9 @@ function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents
   return { agents, calls };
 }
 
-function callOf(agent: string, { name, input = "", outcome }: EffectRecord): ScoredDispatch["calls"][number] {
-  const call = { agent, name: name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name, input };
+function callOf(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
+  const { input = "", outcome } = effect;
+  const call = { agent, name: calledName(effect), input };
   if (outcome?.kind !== "returned") return { ...call, error: outcome?.error.message ?? "it has no result" };
   return { ...call, result: (outcome.body?.head ?? outcome.value).slice(0, RESULT_LENGTH_MAX).toWellFormed() };
 }

@@ -10,7 +10,7 @@ const STEPS = 250;
 const readBody = (): Promise<string> => Promise.reject(new Error("nothing is stored apart"));
 
 const detailOf = (state: ObservedState, id: string, n: number, read: typeof readBody, lookedAtMax?: number) =>
-  stepDetailView(state, new Negotiations(state), id, n, read, lookedAtMax);
+  stepDetailView(state, new Negotiations(state), id, n, read, lookedAtMax === undefined ? {} : { lookedAtMax });
 
 function longTask(output: string): ObservedState {
   const state = new ObservedState();

@@ -1,5 +1,5 @@
 /** The check of a message in a cluster with workers of two releases, and what it leaves in the state. */
-import { type Command, FEATURE_LEVEL, type RegisterWorker } from "@triad/protocol";
+import { type Command, FEATURE_LEVEL, type RegisterWorker, roundText } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { TaskRecord } from "../../src/rules/state/records.ts";
@@ -26,6 +26,16 @@ it("gives a check only to a worker that knows checks", () => {
   state.one(openTask("t"), 2_000);
   const { own, others } = sidesFor(state, "alice", state.task("t") as TaskRecord, undefined);
   expect([...own, ...others].map(({ id }) => id)).toEqual(["new"]);
+});
+
+it("gives a conversation whose rounds are messages only to a worker that can read them", () => {
+  const state = withWorkers([{ ...checking, checksMessages: false } as Command, released]);
+  const able = (): readonly string[] => sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
+  state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
+  expect(able()).toEqual(["new", "old"]);
+  const round = roundText([{ role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] }], FEATURE_LEVEL);
+  state.one(finished(state, "t", { next: { kind: "handoff", to: "alice" }, round, goesOn: "round" }), 2_100);
+  expect(able()).toEqual(["new"]);
 });
 
 it.each(["before", "after"])("leaves the guardrails to the first step if an older worker comes %s the last newer one goes", (when) => {

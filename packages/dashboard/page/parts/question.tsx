@@ -48,7 +48,7 @@ export interface QuestionProps extends Asked {
 /** How the question ended without this reader. Reads the step only if the view's data no longer has the question. */
 function useEnd({ task, waiting, isListed }: QuestionProps, isAnswered: boolean): string | undefined {
   const version = useChanges((row) => row.task === task, READ_EVERY_MS, task);
-  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}`;
+  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false`;
   const { value } = useAnswer<ShownStep>(isListed || isAnswered ? undefined : path, version);
   return value === undefined ? undefined : questionEnd(waiting, value);
 }

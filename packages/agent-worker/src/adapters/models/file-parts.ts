@@ -12,10 +12,10 @@ import {
   type LanguageModelV4TextPart,
   UnsupportedFunctionalityError,
 } from "@ai-sdk/provider";
-import { BoundedMap, type FileView, limits, messageOf, PICTURE_TYPES, TriadError } from "@triad/protocol";
+import { BoundedMap, type FileView, fileLine, filesIn, limits, messageOf, PICTURE_TYPES, splitAtFiles, TriadError } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
-import { fileLine, filesIn, splitAtFiles } from "../../core/index.ts";
 import { type ShownFiles, shownFiles, TEXT_BYTES_MAX } from "../../services/models/shown-files.ts";
+import { withoutKey } from "./history-remedies.ts";
 
 type Message = LanguageModelV4Prompt[number];
 type Part = LanguageModelV4TextPart | LanguageModelV4FilePart;
@@ -139,7 +139,7 @@ export function fileParts(label: string): LanguageModelMiddleware {
     for (const without of tries) {
       for (const [i, place] of sent.entries()) place.part = without.includes(place) ? CANT_READ : (parts[i] as Part);
       try {
-        const answer = await call({ ...params, prompt: build(), ...keyFor(params, without.length) });
+        const answer = await call({ ...(without.length === 0 ? params : withoutKey(params)), prompt: build() });
         for (const { file } of without) {
           refused.set(`${label} ${file.id}`, performance.now(), 1);
           files.warn(
@@ -162,10 +162,4 @@ export function fileParts(label: string): LanguageModelMiddleware {
     wrapGenerate: ({ model, params }) => ask(params, (own) => model.doGenerate(own)),
     wrapStream: ({ model, params }) => ask(params, (own) => model.doStream(own)),
   };
-}
-
-/** Another request must not have the key of the refused one. */
-function keyFor({ headers = {} }: LanguageModelV4CallOptions, leftOut: number): Pick<LanguageModelV4CallOptions, "headers"> {
-  const { "idempotency-key": key, ...others } = headers;
-  return leftOut === 0 || key === undefined ? {} : { headers: others };
 }

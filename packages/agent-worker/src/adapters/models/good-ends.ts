@@ -12,7 +12,7 @@ export function checkEnd({ unified, raw }: LanguageModelV4FinishReason, isStream
   throw incomplete(raw || (unified === "error" ? unified : undefined));
 }
 
-export function incomplete(reason?: string): Error {
+function incomplete(reason?: string): Error {
   const how = reason === undefined ? "the stream without a finish reason" : `it with the finish reason ${JSON.stringify(reason)}`;
   return new Error(`the answer is incomplete: the endpoint ended ${how}`);
 }

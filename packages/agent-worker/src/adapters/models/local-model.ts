@@ -13,6 +13,7 @@ import { basename, extname } from "node:path";
 import { locks } from "node:worker_threads";
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Model, ModelAnswer, ModelRequest } from "../../services/model.ts";
+import { answeringModel } from "../../services/models/answering-model.ts";
 import { type Llama, type LlamaChat, type LlamaModel, type LlamaSequence, loadLlamaPackage, notInstalled } from "./llama-package.ts";
 import { historyOf } from "./local-history.ts";
 import { callsOf, functionsOf } from "./local-tools.ts";
@@ -45,14 +46,9 @@ export async function localModel({ file, teamFile, threads = threadsDefault() }:
   if (!existsSync(file)) throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `the model file ${file} does not exist`, { file });
   const label = `local:${basename(file, extname(file))}`;
   const loaded = await load(label, file, teamFile, threads);
-  const ask = (request: ModelRequest, signal: AbortSignal, piece?: (text: string) => void): Promise<ModelAnswer> => {
-    return locks.request(LOCK, { signal }, () => answer(label, loaded, request, signal, piece));
-  };
-  return {
-    label,
-    generate: async (request, signal) => ask(request, signal),
-    stream: async (request, signal, piece) => ask(request, signal, piece),
-  };
+  return answeringModel(label, ({ request, onText }, signal) =>
+    locks.request(LOCK, { signal }, () => answer(label, loaded, request, signal, onText)),
+  );
 }
 
 /** With the library's own default, an answer on busy cores took minutes instead of seconds (ADR 0028). */

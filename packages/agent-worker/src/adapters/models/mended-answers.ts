@@ -4,8 +4,9 @@
  * - Each tool call gets a unique id within its answer. Some small servers give all calls the same id, and the SDK would confuse them.
  * - The input of a tool call is decoded if a server has encoded it twice.
  * - Tool calls that the model makes although they were forbidden are removed. The SDK would discard the whole answer.
+ * - Reasoning counts as output, also if an endpoint has it only in its total of tokens.
  */
-import type { LanguageModelV4CallOptions, LanguageModelV4Content, LanguageModelV4StreamPart } from "@ai-sdk/provider";
+import type { LanguageModelV4CallOptions, LanguageModelV4Content, LanguageModelV4StreamPart, LanguageModelV4Usage } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 import { checkEnd } from "./good-ends.ts";
 
@@ -27,19 +28,33 @@ export const mendedAnswers: LanguageModelMiddleware = {
     const answer = await doGenerate();
     checkEnd(answer.finishReason, false);
     const ids = new Ids();
-    return { ...answer, content: answer.content.filter((part) => isAllowed(part, params)).map((part) => mendedCall(part, ids)) };
+    return {
+      ...answer,
+      usage: billed(answer.usage),
+      content: answer.content.filter((part) => isAllowed(part, params)).map((part) => mendedCall(part, ids)),
+    };
   },
   wrapStream: async ({ doStream, params }) => {
     const { stream, ...rest } = await doStream();
     const ids = new Ids();
     const named = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
       transform: (part, controller) => {
-        if (isAllowed(part, params)) controller.enqueue(mendedCall(part, ids));
+        if (part.type === "finish") controller.enqueue({ ...part, usage: billed(part.usage) });
+        else if (isAllowed(part, params)) controller.enqueue(mendedCall(part, ids));
       },
     });
     return { ...rest, stream: stream.pipeThrough(named) };
   },
 };
+
+function billed(usage: LanguageModelV4Usage): LanguageModelV4Usage {
+  const { total_tokens: total } = usage.raw ?? {};
+  if (typeof total !== "number") return usage;
+  const { total: input, cacheRead = 0 } = usage.inputTokens;
+  // Some gateways leave the cached tokens out of the input.
+  const output = input === undefined ? 0 : total - input - (cacheRead > input ? cacheRead : 0);
+  return output > (usage.outputTokens.total ?? 0) ? { ...usage, outputTokens: { ...usage.outputTokens, total: output } } : usage;
+}
 
 const isAllowed = ({ type }: { readonly type: string }, { toolChoice }: LanguageModelV4CallOptions): boolean =>
   toolChoice?.type !== "none" || !/^tool-(call|input)/.test(type);

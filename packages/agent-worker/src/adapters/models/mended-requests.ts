@@ -5,9 +5,11 @@
  * - The input of each tool is a plain object.
  * - OpenAI is not asked to store answers. Otherwise the next request only names them, and organisations with zero data retention get "not found". Tools that the
  *   provider runs itself are an exception: without the stored answers, their results would be lost.
+ * - Anthropic caches a prompt only if it is asked to. One mark at the top of a request moves along with its end.
  */
 import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
+import type { CallOptions } from "../../services/model.ts";
 import { fitsStrictMode } from "./strict-schema.ts";
 import { plainObject } from "./tool-schema.ts";
 
@@ -15,23 +17,31 @@ type ToolOfRequest = NonNullable<LanguageModelV4CallOptions["tools"]>[number];
 
 export const mendedRequests: LanguageModelMiddleware = {
   specificationVersion: "v4",
-  transformParams: async ({ params }) => {
+  transformParams: async ({ params, model }) => {
     const { responseFormat, tools = [], providerOptions = {} } = params;
     const schema = responseFormat?.type === "json" ? responseFormat.schema : undefined;
     const isStored = tools.some(({ type }) => type === "provider");
     const strict = schema === undefined ? {} : { strictJsonSchema: fitsStrictMode(schema) };
-    const { openai, openaiCompatible } = providerOptions;
+    const { anthropic, openai, openaiCompatible } = providerOptions;
     return {
       ...params,
       ...(params.tools === undefined ? {} : { tools: tools.map(withPlainInput) }),
       providerOptions: {
         ...providerOptions,
+        ...(mayCache(params, model.provider) ? { anthropic: { cacheControl: { type: "ephemeral" }, ...anthropic } } : {}),
         openai: { ...(isStored ? {} : { store: false }), ...strict, ...openai },
         ...(schema === undefined ? {} : { openaiCompatible: { ...strict, ...openaiCompatible } }),
       },
     };
   },
 };
+
+/** Bedrock and Vertex take no mark at the top. An author who marks a tool has taken over, and a request has room for only four marks. */
+const mayCache = ({ asked, tools = [] }: CallOptions, provider: string): boolean =>
+  asked?.().request.cache === true &&
+  /anthropic|^gateway/.test(provider) &&
+  !/bedrock|vertex/.test(provider) &&
+  !tools.some((tool) => tool.type === "function" && tool.providerOptions?.["anthropic"]?.["cacheControl"] !== undefined);
 
 const withPlainInput = (tool: ToolOfRequest): ToolOfRequest =>
   tool.type === "function" ? { ...tool, inputSchema: plainObject(tool.inputSchema) } : tool;

@@ -5,7 +5,8 @@
 import { readFileSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { Model, ModelAnswer, ModelRequest } from "../../services/model.ts";
+import type { Model, ModelAnswer } from "../../services/model.ts";
+import { answeringModel } from "../../services/models/answering-model.ts";
 
 const count = z.number().int().min(0);
 const lineSchema = z.object({
@@ -17,21 +18,13 @@ const lineSchema = z.object({
 /** @throws TriadError TRIAD_MODEL_UNKNOWN if the file is missing or a line is invalid */
 export function replayModel(file: URL): Model {
   const answers = readAnswers(file);
-  const answerOf = (request: ModelRequest, signal: AbortSignal): ModelAnswer => {
+  return answeringModel("replay", async ({ request, released, onText }, signal) => {
     signal.throwIfAborted();
-    const answer = answers.get(request.key);
+    const answer = answers.get(request.key) ?? answers.get(released?.().key ?? request.key);
     if (answer === undefined) throw new TriadError("TRIAD_REPLAY_MISS", `no recorded answer for the key "${request.key.slice(0, 128)}"`);
+    for (const word of answer.text.match(/\s*\S+\s*$|\s*\S+/g) ?? []) onText?.(word);
     return answer;
-  };
-  return {
-    label: "replay",
-    generate: async (request, signal) => answerOf(request, signal),
-    stream: async (request, signal, piece) => {
-      const answer = answerOf(request, signal);
-      for (const word of answer.text.match(/\s*\S+\s*$|\s*\S+/g) ?? []) piece(word);
-      return answer;
-    },
-  };
+  });
 }
 
 /** Invalid UTF-8 is refused, because its characters would change. A byte-order mark is dropped. */

@@ -8,10 +8,10 @@
  * - S3: While the model may call tools, it gets no schema, because many servers then let it write nothing but the answer. It gets the schema in the last
  *   round, and after an answer in words. Some servers refuse a schema beside tools even then, so S2 counts such requests apart.
  */
-import type { LanguageModelV4, LanguageModelV4CallOptions, LanguageModelV4Prompt } from "@ai-sdk/provider";
+import type { LanguageModelV4, LanguageModelV4Prompt } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
 import { wrapLanguageModel } from "ai";
-import type { Model, ModelAnswer, ModelRequest } from "../../services/model.ts";
+import type { CallOptions, ModelRequest } from "../../services/model.ts";
 
 /** Whether an endpoint takes schemas, by its address, its model, and whether the request declares tools. */
 const takesSchemas = new Map<string, boolean>();
@@ -20,52 +20,22 @@ const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
 /** Some servers refuse with another status, or within an answer that has the status 200. */
 const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
 
-/** The two ways to ask one endpoint. Only `held` sends a schema. */
-export interface EndpointModels {
-  readonly held: Model;
-  readonly plain: Model;
-}
-
-/** @param endpoint its address and its model's name */
-export function withSchemaFallback(endpoint: string, { held, plain }: EndpointModels): Model {
-  const ask = (request: ModelRequest, send: (model: Model, sent: ModelRequest) => Promise<ModelAnswer>): Promise<ModelAnswer> => {
-    const inWords = { ...request, schema: undefined };
-    if (request.schema === undefined || mayCallTools(request)) return send(plain, inWords);
-    const key = request.idempotencyKey === undefined ? {} : { idempotencyKey: secondKey(request.idempotencyKey) };
-    return firstTaken(
-      `${endpoint} ${(request.tools ?? []).length > 0}`,
-      () => send(held, request),
-      () => send(plain, { ...inWords, ...key }),
-    );
-  };
-  return {
-    label: plain.label,
-    generate: (request, signal) => ask(request, (model, sent) => model.generate(sent, signal)),
-    stream: (request, signal, piece) => ask(request, (model, sent) => model.stream(sent, signal, piece)),
-    ...(held.sdk && plain.sdk && { sdk: forSdk(endpoint, held.sdk, plain.sdk) }),
-  };
-}
-
-/** Follows S3. */
-function mayCallTools({ tools = [], toolsOver, rounds = [], isAskedAgain }: ModelRequest): boolean {
-  const last = rounds.at(-1);
-  const answeredInWords = last?.reply !== undefined && !/[{[]/.test(last.text);
-  return tools.length > 0 && toolsOver !== true && !answeredInWords && isAskedAgain !== true;
-}
-
-/** For `turn.model`. After a refusal, the SDK asks for any JSON object, and the prompt describes the schema. */
-function forSdk(endpoint: string, held: LanguageModelV4, plain: LanguageModelV4): LanguageModelV4 {
-  type Options = LanguageModelV4CallOptions;
-  const ask = async <T>(params: Options, send: (model: LanguageModelV4, sent: Options) => PromiseLike<T>): Promise<T> => {
-    const { responseFormat, tools = [], toolChoice, headers } = params;
-    const isTyped = responseFormat?.type === "json" && responseFormat.schema !== undefined;
-    if (!isTyped || (tools.length > 0 && toolChoice?.type !== "none")) return send(plain, params);
+/** @param endpoint its address and its model's name @param held the same model as `plain`, but it sends a schema */
+export function withSchemaFallback(endpoint: string, held: LanguageModelV4, plain: LanguageModelV4): LanguageModelV4 {
+  const ask = async <T>(params: CallOptions, send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>): Promise<T> => {
+    const { responseFormat, ...inWords } = params;
+    const { tools = [], toolChoice, headers, prompt, asked } = params;
+    if (responseFormat?.type !== "json" || responseFormat.schema === undefined) return send(plain, params);
+    // Triad's own requests describe the schema already. For those of `turn.model`, the SDK asks for any JSON object.
+    const isOwn = asked !== undefined;
+    if (tools.length > 0 && toolChoice?.type !== "none" && !(isOwn && hasAnsweredInWords(asked().request)))
+      return send(plain, isOwn ? inWords : params);
     const key = headers?.["idempotency-key"];
     const keyed = key === undefined ? {} : { headers: { ...headers, "idempotency-key": secondKey(key) } };
     return firstTaken(
       `${endpoint} ${tools.length > 0}`,
       () => send(held, params),
-      () => send(plain, { ...params, ...keyed, prompt: describing(responseFormat.schema, params.prompt) }),
+      () => send(plain, { ...(isOwn ? inWords : { ...params, prompt: describing(responseFormat.schema, prompt) }), ...keyed }),
     );
   };
   return wrapLanguageModel({
@@ -76,6 +46,12 @@ function forSdk(endpoint: string, held: LanguageModelV4, plain: LanguageModelV4)
       wrapStream: ({ params }) => ask(params, (model, sent) => model.doStream(sent)),
     },
   });
+}
+
+/** Follows S3. */
+function hasAnsweredInWords({ rounds = [], isAskedAgain }: ModelRequest): boolean {
+  const last = rounds.at(-1);
+  return isAskedAgain === true || (last?.reply !== undefined && !/[{[]/.test(last.text));
 }
 
 /** The chat templates of many small models allow only one system message. */

@@ -55,6 +55,7 @@ function callInTeam(callee: Callee, input: string, options: CallOptions, deadlin
     ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
   };
   return {
+    kind: "agent",
     name: "call",
     input: { ...to, input, ...(options.facts === undefined ? {} : { facts: options.facts as Json }) },
     words: input,

@@ -16,7 +16,10 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
   const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
   const input = until === undefined ? { ms: withinMs } : { until: until.text };
   // "In ten minutes" gives another time whenever the step starts. `lasting: null` makes it match the recorded sleep.
-  await journal.run({ name: limits.SLEEP, input, lasting: null, question: `sleeps ${words}`, answer, onDoubt: "ask" }, notCalled);
+  await journal.run(
+    { kind: "sleep", name: limits.SLEEP, input, lasting: null, question: `sleeps ${words}`, answer, onDoubt: "ask" },
+    notCalled,
+  );
 }
 
 /** Undefined if the sleep has a length instead of an end. */

@@ -4,10 +4,8 @@
  * did before it asked is done again, with the same key.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { ASKED } from "@triad/protocol";
 import { type EffectCall, never } from "../effects/effect-call.ts";
-
-/** Marks a result that is a question. */
-const ASKED = "triad:asked";
 
 interface Asked {
   readonly [ASKED]: EffectCall;

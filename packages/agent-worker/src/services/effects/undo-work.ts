@@ -86,7 +86,14 @@ export class UndoWork {
       const { n, name } = record;
       const question = `"${name}" (effect ${n}) could not be undone: ${why}. Undo it yourself, and then say so.`;
       const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
-      questions.push({ name: "undo by hand", input: n, id, question: question.slice(0, limits.QUESTION_LENGTH_MAX), onDoubt: "ask" });
+      questions.push({
+        kind: "question",
+        name: "undo by hand",
+        input: n,
+        id,
+        question: question.slice(0, limits.QUESTION_LENGTH_MAX),
+        onDoubt: "ask",
+      });
     }
     await Promise.all(questions.map((question) => run(question, () => undefined)));
   }
@@ -98,7 +105,7 @@ export class UndoWork {
     const task = calledTask(record, reached);
     if (task !== undefined)
       return problemOf(
-        run({ ...effect, order: { input: "undo", facts: {}, undoes: task } }, () => undefined),
+        run({ ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } }, () => undefined),
         true,
       );
     if (!this.mayHaveHappened(record, reached?.call)) return undefined;
@@ -134,7 +141,14 @@ export class UndoWork {
 /** A call that is made again after its undo has another `seq`, or another attempt. So its next undo is another effect. */
 function undoEffect({ n, name, attempt }: RecordedEffect, seq: number | undefined): EffectCall {
   const id = seq === undefined && attempt > 1 ? `${n} 0 ${attempt}` : `${n} ${seq ?? 0}`;
-  return { name: `undo ${name}`.slice(0, limits.NAME_LENGTH_MAX), input: { effect: n }, id, onDoubt: "sameKey", certain: () => true };
+  return {
+    kind: "effect",
+    name: `undo ${name}`.slice(0, limits.NAME_LENGTH_MAX),
+    input: { effect: n },
+    id,
+    onDoubt: "sameKey",
+    certain: () => true,
+  };
 }
 
 /** The task of a called agent, which undoes its own work. One that failed has done so already. */

@@ -1,9 +1,9 @@
-/** The tools with which a model hands off to another agent, or calls one. */
+/** The tools of a round: the agent's own, and those with which its model hands off to another agent, or calls one. */
+import { ASK, TRANSFER, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { Tool, Turn } from "../../turn.ts";
-
-export const TRANSFER = "transfer_to_";
-export const ASK = "ask_";
+import { toolProblem } from "../models/generate-options.ts";
+import type { RoundPorts } from "./round-ports.ts";
 
 const NOTHING = z.object({});
 const REQUEST = z.object({ input: z.string().min(1).describe("What the agent should do or answer.") });
@@ -41,4 +41,16 @@ export function askTools(
     return [ASK + to, tool] as const;
   });
   return Object.fromEntries(tools);
+}
+
+/** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
+export async function ownTools({ turn, definition }: Pick<RoundPorts, "turn" | "definition">): Promise<Readonly<Record<string, Tool>>> {
+  if (definition.toolsOf === undefined) return definition.tools ?? {};
+  const tools = (await definition.toolsOf(turn)) as Readonly<Record<string, Tool>>;
+  const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
+  const [problem] = isGroup
+    ? Object.entries(tools).flatMap(([name, tool]) => toolProblem(name, tool, true) ?? [])
+    : ["it must return tools by name"];
+  if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${definition.name}": ${problem}`);
+  return tools;
 }

@@ -44,7 +44,7 @@ export function byVectorsOf(
       ports.modelCalled({ model, ok: "result" in compared, ...spent, seconds: (ports.nowMs() - startedAtMs) / 1_000 });
       return { ...compared, ...spent };
     };
-    const call = { name: "turn.compare", input: { model, text }, words: text, onDoubt: "sameKey" } as const;
+    const call = { kind: "comparison", name: "turn.compare", input: { model, text }, words: text, onDoubt: "sameKey" } as const;
     // Inside a tool or another effect, the record of that effect is enough.
     const ended = (await (within.getStore() === ports.effects ? counted() : ports.effects.run(call, counted))) as Compared<T> & Spent;
     ports.spend(ended);

@@ -1,11 +1,12 @@
 /** One call of an agent's model, inside an effect. */
 import type { Json } from "@triad/protocol";
-import { ThoughtFilter, withoutThoughts } from "../../core/index.ts";
+import { NoteFilter, ThoughtFilter, withoutThoughts } from "../../core/index.ts";
 import type { ModelSettings } from "../../instructed-agent.ts";
 import type { Tool } from "../../turn.ts";
 import { asJson } from "../calls/tool-call.ts";
 import { recordedCall } from "../calls/tool-input.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../model.ts";
+import type { Asked, Model, ModelAnswer } from "../model.ts";
+import type { SdkPorts } from "../ports.ts";
 import { askCounted, type ModelPorts } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { firstAnswer, type ListedModel } from "./model-list.ts";
@@ -19,38 +20,44 @@ export interface GenerationPorts extends ModelPorts {
   readonly contextTokens: number;
   /** A guardrail checks the answer first, so nothing is streamed. */
   readonly holdsText: boolean;
+  readonly ask: SdkPorts["ask"];
   emit(text: string): void;
 }
 
-export interface Asked {
-  readonly request: ModelRequest;
+export interface ModelOrder extends Omit<Asked, "onText"> {
   readonly stream: boolean;
   /** Recorded together with the answer. */
   readonly recorded?: object;
+  /** The live text ends where the model writes the tag of a note. */
+  readonly holdsNotes?: true;
+  /** Changes the answer before it is recorded. */
+  readonly finish?: (answer: ModelAnswer) => Promise<ModelAnswer>;
 }
 
 /** Returns the answer as JSON, because people read it in the log. @param askedOf what to ask a model of the agent's list */
 export function callModel(
   tools: Readonly<Record<string, Tool>>,
   given: GenerationPorts,
-  askedOf: (declared: string | undefined, model: Model) => Asked,
+  askedOf: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
 ): Promise<Json> {
   return firstAnswer(given.models, given, async ({ declared, load }, ports, began) => {
     // Includes loading the model, which the first call in a thread does.
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const { request, stream, recorded } = askedOf(declared, model);
+      const order = await askedOf(declared, model);
+      const { request, stream, recorded, finish } = order;
       const emit = (text: string): void => {
         began();
         ports.emit(text);
       };
       const ask = async (meter: CallMeter): Promise<ModelAnswer> => {
         meter.sent([request.system, request.messages ?? request.prompt, request.rounds, request.tools], ports.signal());
-        const answer = stream ? await streamed(model, request, { ...ports, emit }, meter) : await model.generate(request, ports.signal());
+        const answer = stream ? await streamed(model, order, { ...ports, emit }, meter) : await ports.ask(model, order, ports.signal());
         return { ...answer, text: withoutThoughts(answer.text) };
       };
-      const { calls, ...answer } = await askCounted(model.label, ask, ports, declared);
+      const counted = await askCounted(model.label, ask, ports, declared);
+      const { calls, ...answer } = (await finish?.(counted)) ?? counted;
       // `streamed` tells whoever reads the log later that people have seen the text.
       const said = {
         ...answer,
@@ -67,20 +74,23 @@ export function callModel(
   });
 }
 
-async function streamed(model: Model, request: ModelRequest, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
+async function streamed(model: Model, order: ModelOrder, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
   const thoughts = new ThoughtFilter();
-  const say = (text: string): void => {
+  const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
+  const say = (piece: string, isLast: boolean): void => {
+    const text = notes?.pass(piece, isLast) ?? piece;
     if (text !== "") ports.emit(text);
   };
   if (ports.settings?.stream === false) {
-    const whole = await model.generate(request, ports.signal());
-    say(withoutThoughts(whole.text));
+    const whole = await ports.ask(model, order, ports.signal());
+    say(withoutThoughts(whole.text), true);
     return whole;
   }
-  const answer = await model.stream(request, ports.signal(), (piece) => {
+  const onText = (piece: string): void => {
     meter.heard(piece);
-    say(thoughts.pass(piece));
-  });
-  say(thoughts.end());
+    say(thoughts.pass(piece), false);
+  };
+  const answer = await ports.ask(model, { ...order, onText }, ports.signal());
+  say(thoughts.end(), true);
   return answer;
 }

@@ -26,7 +26,7 @@ export async function embed(
   const text = wholeCharacters(given);
   const label = labelOf(embedding.model);
   const ports = { ...among, price: embedding.price };
-  const call = { name: "turn.embed", input: { model: label, text }, words: text, onDoubt: "sameKey" } as const;
+  const call = { kind: "embedding", name: "turn.embed", input: { model: label, text }, words: text, onDoubt: "sameKey" } as const;
   const embedded = (await ports.effects.run(call, async (key) => {
     checkBudget(ports);
     const model = await load(embedding.model);

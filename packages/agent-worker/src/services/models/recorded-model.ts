@@ -15,7 +15,7 @@ import type {
 import { withoutThoughts } from "../../core/index.ts";
 import { withoutFence } from "../calls/typed-answer.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import type { Model, SdkModel } from "../model.ts";
+import type { Model } from "../model.ts";
 import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { jsonTextOf } from "./given-messages.ts";
@@ -23,14 +23,10 @@ import { firstAnswer, type ListedModel } from "./model-list.ts";
 import type { TokenCounts } from "./price.ts";
 import { withinBudget } from "./prompt-results.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
-import { AnswerStream, collect } from "./stream-answer.ts";
+import { AnswerStream, collect, streamPartsOf } from "./stream-answer.ts";
 import { shortDigest } from "./tool-size.ts";
 
 const NAME = "model";
-
-export interface LoadedModel extends SdkModel {
-  readonly loaded: Model;
-}
 
 export interface RecordedModelPorts extends ModelPorts {
   /** Shown to people and recorded: the provider and the model's name. */
@@ -40,9 +36,7 @@ export interface RecordedModelPorts extends ModelPorts {
   readonly prompts: SdkPrompts;
   readonly models: readonly ListedModel[];
   /** Loads a model on first use. @throws TriadError */
-  load(model: ListedModel): Promise<LoadedModel>;
-  /** Turns a recorded answer into a stream. */
-  replay(answer: LanguageModelV4GenerateResult): Promise<ReadableStream<LanguageModelV4StreamPart>>;
+  load(model: ListedModel): Promise<Model>;
   /** Called with each answer, also with those of earlier starts. */
   answered(answer: LanguageModelV4GenerateResult): void;
   /** @throws the error of a tool that must end the step */
@@ -75,7 +69,7 @@ export function recordedModel(
         return collect(watched(stream, came), out, isTyped(given));
       });
       answer.then(
-        async (recorded) => out.end(isLive ? undefined : await ports.replay(recorded)),
+        (recorded) => out.end(isLive ? [] : streamPartsOf(recorded)),
         (error: unknown) => out.fail(error),
       );
       return { stream: out.stream };
@@ -112,14 +106,14 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
       const headers = { ...options.headers, "idempotency-key": key };
       const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
       const once = async (meter: CallMeter): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
-        const { model: sdkModel, loaded } = await ports.load(model);
+        const loaded = await ports.load(model);
         const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
         const came: Came = (text) => {
           began();
           meter.heard(text);
         };
         meter.sent([prompt, options.tools], abortSignal);
-        const { request: _request, response, ...said } = await ask(sdkModel, { ...options, prompt, headers, abortSignal }, came);
+        const { request: _request, response, ...said } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, came);
         const { headers: _headers, body: _body, ...about } = response ?? {};
         const { inputTokens, outputTokens } = said.usage;
         const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
@@ -139,7 +133,7 @@ function callOf(options: LanguageModelV4CallOptions, read: ReadPrompt, ports: Re
   const { prompt: _prompt, tools, headers: _headers, abortSignal: _signal, includeRawChunks: _raw, ...settings } = options;
   const names = tools === undefined ? {} : { tools: tools.map(({ name }) => name) };
   const inputOf = (prompt: unknown): object => ({ model: ports.label, prompt, ...settings, ...names });
-  const call = { name: NAME, sent: () => inputOf(read.fittedAsJson()), onDoubt: "sameKey" } as const;
+  const call = { kind: "model", name: NAME, sent: () => inputOf(read.fittedAsJson()), onDoubt: "sameKey" } as const;
   if (ports.identifiesByParts) return { ...call, input: null, parts: [{ value: inputOf(null) }, ...read.parts], messages: read.garbled };
   const text = jsonTextOf(withinBudget(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;

@@ -55,6 +55,7 @@ export class RoundRequests {
   next(toolsOver: boolean): RoundRequest {
     const { asked, options, rounds } = this;
     const call = {
+      kind: "model" as const,
       name: "generate",
       ...(this.ports.identifiesByParts ? this.byParts(toolsOver) : this.asWhole(toolsOver)),
       sent: () => this.inputOf(this.fitted(), toolsOver),

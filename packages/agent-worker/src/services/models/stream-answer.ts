@@ -38,9 +38,8 @@ export class AnswerStream {
   }
 
   /** Call this when the answer is recorded. @param recorded the answer of an earlier start, of which nothing has been passed on yet */
-  async end(recorded?: ReadableStream<Part>): Promise<void> {
-    for (const part of this.held) this.controller?.enqueue(part);
-    for await (const part of recorded ?? []) this.controller?.enqueue(part as Part);
+  end(recorded: readonly Part[]): void {
+    for (const part of [...this.held, ...recorded]) this.controller?.enqueue(part);
     this.controller?.close();
   }
 
@@ -60,6 +59,33 @@ export async function collect(stream: AsyncIterable<Part>, out: AnswerStream, is
   return answer.whole();
 }
 
+/** A whole answer as the parts of a stream. */
+export function streamPartsOf({
+  content,
+  finishReason,
+  usage,
+  providerMetadata,
+  response,
+  warnings,
+}: LanguageModelV4GenerateResult): readonly Part[] {
+  const said = content.flatMap((part, i): readonly Part[] => {
+    if (part.type !== "text" && part.type !== "reasoning") return [part];
+    const { type, text, ...more } = part;
+    const id = String(i);
+    return [
+      { type: `${type}-start`, id, ...(more.providerMetadata && { providerMetadata: more.providerMetadata }) },
+      { type: `${type}-delta`, id, delta: text },
+      { type: `${type}-end`, id, ...more },
+    ];
+  });
+  return [
+    { type: "stream-start", warnings },
+    { type: "response-metadata", ...response },
+    ...said,
+    { type: "finish", finishReason, usage, ...(providerMetadata && { providerMetadata }) },
+  ];
+}
+
 /** The parts without the thoughts that the model wrote into its text. */
 async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGenerator<Part> {
   const thoughts = new Map<string, ThoughtFilter>();
@@ -77,7 +103,7 @@ async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGener
   }
 }
 
-class CollectedAnswer {
+export class CollectedAnswer {
   private readonly content: LanguageModelV4Content[] = [];
   /** Unfinished text and reasoning parts, by id. */
   private readonly open = new Map<string, LanguageModelV4Text | LanguageModelV4Reasoning>();
@@ -121,7 +147,7 @@ class CollectedAnswer {
   }
 
   whole(): LanguageModelV4GenerateResult {
-    if (this.end === undefined) throw new Error("the answer broke off before its end");
+    if (this.end === undefined) throw new Error("the stream ended without a finish reason");
     const { usage, finishReason, providerMetadata } = this.end;
     return {
       content: this.content,
@@ -133,7 +159,10 @@ class CollectedAnswer {
     };
   }
 
-  private begin(type: "text" | "reasoning", { id, providerMetadata }: Extract<Part, { type: "text-start" | "reasoning-start" }>): void {
+  private begin(
+    type: "text" | "reasoning",
+    { id, providerMetadata }: Pick<Extract<Part, { type: "text-start" }>, "id" | "providerMetadata">,
+  ): void {
     const written = { type, text: "", ...(providerMetadata === undefined ? {} : { providerMetadata }) };
     this.open.set(`${type} ${id}`, written);
     this.content.push(written);
@@ -141,8 +170,13 @@ class CollectedAnswer {
 
   /** Signatures come with the last pieces. */
   private goOn(part: Extract<Part, { type: "text-delta" | "reasoning-delta" | "text-end" | "reasoning-end" }>): void {
-    const written = this.open.get(`${part.type.startsWith("text") ? "text" : "reasoning"} ${part.id}`);
+    const type = part.type.startsWith("text") ? "text" : "reasoning";
+    const key = `${type} ${part.id}`;
+    // Some mocks send pieces without a beginning.
+    if (!this.open.has(key) && "delta" in part) this.begin(type, part);
+    const written = this.open.get(key);
     if (written === undefined) return;
+    if (!("delta" in part)) this.open.delete(key);
     if ("delta" in part) written.text += part.delta;
     if ("citations" in part && part.citations !== undefined && written.type === "text") written.citations = part.citations;
     if (part.providerMetadata !== undefined) written.providerMetadata = { ...written.providerMetadata, ...part.providerMetadata };

@@ -1,5 +1,6 @@
 /** Hashes and counts the description of a tool, once for all rounds. */
 import { hash } from "node:crypto";
+import { parsedJson } from "@triad/protocol";
 import { countTokens } from "../../core/index.ts";
 import { inputSchemaText } from "../calls/input-schema.ts";
 import type { ToolSpec } from "../model.ts";
@@ -7,6 +8,8 @@ import type { ToolSpec } from "../model.ts";
 export interface Described {
   readonly digest: string;
   readonly tokens: number;
+  /** For people. */
+  readonly json: string;
 }
 
 /** By the schema, which is the same object in every round. */
@@ -30,8 +33,11 @@ export async function describe({ name, description, inputSchema, more }: ToolSpe
   const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
   let known = byWords.get(words);
   if (known === undefined) {
-    const text = `${words} ${(await inputSchemaText(inputSchema)) ?? ""}`;
-    known = { digest: hash("sha256", text, "hex"), tokens: countTokens(text) };
+    const input = await inputSchemaText(inputSchema);
+    const text = `${words} ${input ?? ""}`;
+    const about =
+      more?.["type"] === "provider" ? { id: more["id"], args: more["args"] } : { description, inputSchema: parsedJson(input ?? "") };
+    known = { digest: hash("sha256", text, "hex"), tokens: countTokens(text), json: JSON.stringify({ name, ...about }) };
     if (byWords.size >= DESCRIPTIONS_KEPT) byWords.clear();
     described.set(schema, byWords.set(words, known));
   }

@@ -23,7 +23,7 @@ import { Actors } from "./actors.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 import { EndedFences } from "./ended-fences.ts";
 import type { FullAgents } from "./full-agents.ts";
-import { type HeldStep, heldStep, liveEvent } from "./held-step.ts";
+import { allTold, type HeldStep, heldStep, liveEvent } from "./held-step.ts";
 import { ThreadChoice } from "./thread-choice.ts";
 
 export interface AgentPoolOptions {
@@ -132,10 +132,10 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   }
 
   /** Repeats what a running step has emitted, for readers who came late. */
-  retell(fence: number): void {
+  retell({ fence, to }: { readonly fence: number; readonly to?: string | undefined }): void {
     const step = this.steps.get(fence);
     if (step === undefined || step.aborted) return;
-    for (const event of step.told ?? []) this.options.sink.live(event);
+    for (const event of to === undefined ? (step.told ?? []) : allTold(step, this.options.worker, to)) this.options.sink.live(event);
   }
 
   modelCalled(call: ModelCall): void {

@@ -1,4 +1,5 @@
-import { type DispatchItem, type LiveEvent, limits } from "@triad/protocol";
+import { type DispatchItem, type LiveEvent, limits, SHOWN_LENGTH_MAX } from "@triad/protocol";
+import { deltaPieces } from "./delta-pieces.ts";
 
 /** Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its text when the log has it. */
 const KEPT_LENGTH_MAX = 1_000_000;
@@ -50,6 +51,15 @@ export function liveEvent(held: HeldStep, worker: string, event: "started" | "de
   };
   keep(held, live);
   return live;
+}
+
+/** The text so far, for a coordinator that is about to stop the task. @param to the id under which it listens */
+export function allTold({ dispatch, told = [] }: HeldStep, worker: string, to: string): readonly LiveEvent[] {
+  const { fence, step, member, attempt, start, agent } = dispatch;
+  const whole = told.map(({ text }) => text).join("");
+  const pieces = whole === "" ? [""] : [...deltaPieces(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
+  const about = { kind: "live", task: to, fence, step, member, attempt, start, event: "delta", agent, worker } as const;
+  return pieces.map((text, i) => ({ ...about, n: pieces.length - 1 - i, text }));
 }
 
 function keep(held: HeldStep, live: LiveEvent): void {

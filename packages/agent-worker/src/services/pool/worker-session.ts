@@ -226,7 +226,7 @@ export class WorkerSession {
         this.obey(message);
         return;
       case "retell":
-        this.options.pool.retell(message.fence);
+        this.options.pool.retell(message);
         return;
       default:
         this.options.metrics.frameDropped();

@@ -1,4 +1,4 @@
-import { type Dispatch, encodeCanonical, type Json, OWN_CALL, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
+import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentTriple } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
@@ -80,7 +80,7 @@ export abstract class TurnBase {
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {
-    const call = { name: "turn.latestFacts", input: null, onDoubt: "sameKey" } as const;
+    const call = { kind: "note", name: "turn.latestFacts", input: null, onDoubt: "sameKey" } as const;
     const facts = await this.callEffects("latestFacts").run(call, () => this.surroundings.memory.latestFacts(this.dispatch));
     return plainFacts(facts as Readonly<Record<string, Json>>);
   }
@@ -192,7 +192,7 @@ export abstract class TurnBase {
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
     const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
     return (await this.effects.run(
-      { kind: OWN_CALL, name, input, onDoubt, certain, undo, place, readOnly, ...(id === undefined ? {} : { id }) },
+      { kind: "effect", name, input, onDoubt, certain, undo, place, readOnly, ...(id === undefined ? {} : { id }) },
       run,
     )) as T;
   }

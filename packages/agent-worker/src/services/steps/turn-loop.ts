@@ -1,14 +1,15 @@
 /** The part of a turn that an agent with instructions needs: its system message, its history, and its rounds. */
-import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol";
+import { type Dispatch, MESSAGES_LEVEL, type TranscriptEvent, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import { countTokens } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { GenerateOptions, StepResult, Turn } from "../../turn.ts";
-import { askTools } from "../loop/agent-tools.ts";
+import { askTools, ownTools } from "../loop/agent-tools.ts";
+import { newest } from "../loop/fit.ts";
 import { entryOf, type History } from "../loop/history.ts";
-import { newestMessages, readerOf } from "../loop/history-messages.ts";
-import { ownTools, round } from "../loop/round.ts";
+import { newestMessages, readerOf } from "../loop/released-messages.ts";
+import { round } from "../loop/round.ts";
 import { labelOf } from "../model.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
@@ -61,6 +62,12 @@ export class TurnLoop {
     const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
     // With a list, nobody knows yet which model will read them.
     const model = definition.fallbacks === undefined && definition.model !== undefined ? labelOf(definition.model) : undefined;
+    // A member of an ensemble gets every round as that of another model. A start that an earlier release has recorded must send what it sent then.
+    const isMember =
+      definition.instructed === "rounds" &&
+      [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(({ kind }) => kind !== undefined);
+    if (isMember && (dispatch.level ?? 0) >= MESSAGES_LEVEL)
+      return newest({ ...history, entries }, dispatch, undefined, Math.max(room, 1)) as ModelMessage[];
     return newestMessages({ ...history, entries }, readerOf(dispatch, model, tools, Math.max(room, 1)));
   }
 

@@ -46,6 +46,8 @@ async function recallOfUser(query: string, k: number, cosinesOf: CosinesOf, port
   const effects = ports.effects();
   // Within a tool, the tool's own result is recorded.
   const places =
-    within.getStore() === effects ? search() : effects.run({ name: "turn.recall", input: { query, k }, onDoubt: "sameKey" }, search);
+    within.getStore() === effects
+      ? search()
+      : effects.run({ kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" }, search);
   return readPlaces(memory.reader, dispatch, (await places) as readonly Place[]);
 }

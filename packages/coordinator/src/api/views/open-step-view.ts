@@ -12,6 +12,7 @@ export async function openStepView(
   task: TaskRecord,
   n: number,
   readBody: ReadBody,
+  hasRequests: boolean = false,
 ): Promise<OpenStepView | undefined> {
   // A cancelled or expired task keeps no record of its step, only what the step did.
   // A task without a majority failed because of its last committed step, so it has no open one.
@@ -19,7 +20,7 @@ export async function openStepView(
   const step = task.step ?? task.failedStep ?? null;
   const members = step?.members ?? [];
   const latest = members.reduce<Member | undefined>((last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last), undefined);
-  const work = await stepWork(history, task, n, readBody);
+  const work = await stepWork(history, task, n, readBody, hasRequests);
   const [failure] = work.failedAttempts.slice(-1);
   const waitingFor = waitingOf(history, task);
   return {

@@ -10,6 +10,7 @@ import {
   type EffectView,
   effectKind,
   type Json,
+  kindOf,
   type StoredBody,
   type Usage,
   utf8Length,
@@ -20,6 +21,7 @@ import { journalsOf } from "../../rules/state/check-state.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
+import { requestView } from "./request-view.ts";
 import { shownValue } from "./shown-value.ts";
 
 /** Size limits for one result shown in full, and for all such results of a step together. */
@@ -38,7 +40,13 @@ const STATES = { intended: "running", done: "done", failed: "failed", asked: "wa
 const membersOf = ({ strategy }: TaskRecord): number => (strategy.kind === "ensemble" ? strategy.agents : 1);
 
 /** Returns both lists in chronological order. */
-export async function stepWork(history: HistoryReader, task: TaskRecord, step: number, readBody: ReadBody): Promise<StepWork> {
+export async function stepWork(
+  history: HistoryReader,
+  task: TaskRecord,
+  step: number,
+  readBody: ReadBody,
+  hasRequests: boolean = false,
+): Promise<StepWork> {
   const effects: EffectView[] = [];
   const failedAttempts: AttemptView[] = [];
   const pace = new Pace();
@@ -49,7 +57,13 @@ export async function stepWork(history: HistoryReader, task: TaskRecord, step: n
   for (const { n, member } of places) {
     for (const effect of history.effects(task.id, n, member)) {
       const view = { ...(await effectView(effect, member, room, readBody)), ...(n === CHECK_STEP ? { inCheck: true as const } : {}) };
-      effects.push({ ...view, ...(isOver && view.state === "waiting" ? { state: "running" } : {}), ...calledView(history, effect) });
+      const request = hasRequests ? await requestView(history, task.conversation, effect, readBody) : undefined;
+      effects.push({
+        ...view,
+        ...(request && { request }),
+        ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
+        ...calledView(history, effect),
+      });
       if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0)) await pace.rest();
     }
     const { failures = 0 } = history.journal(task.id, n, member) ?? {};
@@ -83,6 +97,7 @@ async function effectView(effect: EffectRecord, member: number, room: { bytes: n
     n,
     member,
     name,
+    kind: kindOf(effect),
     state: STATES[state],
     attempt,
     ...(input === undefined ? {} : { input }),

@@ -1,5 +1,5 @@
 /** Builds the view of what a task waits for a person to decide. */
-import type { Json, WaitingView } from "@triad/protocol";
+import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { EffectRecord, Member } from "../../rules/state/records.ts";
 
@@ -7,8 +7,7 @@ import type { EffectRecord, Member } from "../../rules/state/records.ts";
 export const questionId = ({ startedAt = 0, round }: EffectRecord): string => `${startedAt}-${round}`;
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
-export const approvesTool = ({ name, toolCall, answer }: EffectRecord): boolean =>
-  name === "ask" && toolCall !== undefined && answer?.choices?.includes("no") === true;
+export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
 
 export function waitingView(step: number, { member, agent }: Member, effect: EffectRecord): WaitingView {
   const { n, name, question, answer, until, input } = effect;

@@ -6,6 +6,8 @@ import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 
+const saidOf = ({ by, text }: Observation): Said => ({ by, text });
+
 /** What was said in a conversation up to the end of this task. Messages that no agent has heard are left out. */
 export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
@@ -13,13 +15,13 @@ export function historyOf(state: StateReader, last: TaskRecord): readonly Said[]
     if (task === undefined || task.place > last.place || isUnheard(task)) return [];
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-    return [...observations, { by: "user", text: input }, { by: "assistant", text: output }];
+    return [...observations.map(saidOf), { by: "user", text: input }, { by: "assistant", text: output }];
   });
 }
 
 /** The earlier messages that came with one that no agent has heard. The conversation lacks them too. */
 export function unheardWith(state: StateReader, task: TaskRecord): readonly Said[] {
-  return isUnheard(task) ? (state.input(task.id)?.observations ?? []).filter(({ by }) => by !== "system") : [];
+  return isUnheard(task) ? (state.input(task.id)?.observations ?? []).map(saidOf).filter(({ by }) => by !== "system") : [];
 }
 
 export const systemMessages = (said: readonly Said[]): readonly Said[] =>

@@ -19,7 +19,8 @@ export const answerInput: z.ZodType<{ task: string; questionId: string; answer: 
 });
 
 /** A model writes the input of `answer`, so nobody knows whether a person said it. A form goes past the model. */
-export const needsPerson = ({ ports }: Session, question: Question): boolean => !ports.mcpModelApproves && isApproval(question);
+export const needsPerson = ({ ports }: Session, question: Question): boolean =>
+  !ports.mcpModelApproves && isApproval(ports.state, question);
 
 export const FOR_A_PERSON =
   "Only a person can approve this, in a form of this client or in the Inbox of Triad's dashboard. Tell the user so, and call the tool `get` afterwards. " +

@@ -1,5 +1,5 @@
 /** The questions of a task, and of the tasks that it has called. */
-import type { QuestionPart } from "@triad/protocol";
+import { kindOf, type QuestionPart } from "@triad/protocol";
 import { questionId, schemaOf } from "../../leader/questions/waiting-view.ts";
 import { questions } from "../../rules/state/journal.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
@@ -47,8 +47,11 @@ export function openQuestions(state: StateReader, task: TaskRecord): readonly Qu
   );
 }
 
-/** Whether "yes" lets a tool run. The words say so, also if an agent elsewhere asks them through one of ours. */
-export const isApproval = ({ text }: Question): boolean => /May the tool "[^\n]+?" be called with /.test(text);
+/** Whether "yes" lets a tool run, here or at an agent elsewhere. */
+export function isApproval(state: StateReader, { task, asked, member, n }: Question): boolean {
+  const effect = state.effect(task, asked, member, n);
+  return effect !== undefined && kindOf(effect) === "approval";
+}
 
 /** For protocols that show a question as text. @param complaint why the last answer was refused */
 export function questionText({ text, choices }: Pick<Question, "text" | "choices">, complaint?: string): string {

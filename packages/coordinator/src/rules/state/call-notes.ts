@@ -1,7 +1,25 @@
-/** Tells a conversation what became of calls, where no step says it. The notes are for the models that read the conversation later. */
-import { CLUSTER_VOICE, type FactsDelta, TOOL_PREFIX } from "@triad/protocol";
+/**
+ * Tells a conversation what became of calls, where no step says it. A note has two forms. People and hand-written steps read its text. The model of an agent with
+ * instructions gets its messages, in which a call is a call.
+ */
+import {
+  ASK,
+  approvedCall,
+  CLUSTER_VOICE,
+  type ConversationMessage,
+  calledName,
+  type FactsDelta,
+  type Json,
+  jsonBeginning,
+  kindOf,
+  limits,
+  outputOf,
+  parsedJson,
+  utf8Length,
+} from "@triad/protocol";
 import type { Application } from "./application.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
@@ -11,8 +29,8 @@ const RESULTS_LENGTH_MAX = 20_000;
 const cut = (text: string, lengthMax: number): string => (text.length <= lengthMax ? text : `${text.slice(0, lengthMax).toWellFormed()}…`);
 
 /** Such as `rooms called hold({"room":12})`. */
-export function callText(agent: string, { name, input = "" }: EffectRecord): string {
-  return `${agent} called ${name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name}(${cut(input, INPUT_LENGTH_MAX)})`;
+export function callText(agent: string, effect: EffectRecord): string {
+  return `${agent} called ${calledName(effect)}(${cut(effect.input ?? "", INPUT_LENGTH_MAX)})`;
 }
 
 /**
@@ -33,13 +51,55 @@ export function withCalls(
     .filter((effect, i, all) => isShown(effect, all.slice(i + 1)) && effect.undone !== true && effect.undoes === undefined);
   const lengthMax = Math.floor(RESULTS_LENGTH_MAX / Math.min(CALLS_SHOWN, effects.length));
   const calls = effects.map((effect) => lineOf(agent, effect, lengthMax));
-  return calls.length === 0 ? conversation : withNote(app, conversation, { task: id, step: step.n, heading, calls, facts: {} });
+  if (calls.length === 0) return conversation;
+  const made = effects
+    .slice(-CALLS_SHOWN)
+    .map((effect, i) => ({ toolCallId: String(i), ...callOf(app.tx, effect), output: resultOf(effect, lengthMax) }));
+  const messages: ConversationMessage[] = [
+    { role: "assistant", by: agent, parts: made.map(({ output: _, ...call }) => ({ type: "tool-call", ...call })) },
+    { role: "tool", by: agent, parts: made.map(({ input: _, ...result }) => ({ type: "tool-result", ...result })) },
+    ...(heading === "" ? [] : [noteOf(heading)]),
+  ];
+  return withNote(app, conversation, { task: id, step: step.n, heading, calls, facts: {}, messages });
+}
+
+export const noteOf = (text: string): ConversationMessage => ({ role: "triad", by: CLUSTER_VOICE, parts: [{ type: "note", text }] });
+
+function valueIn(json: string, lengthMax: number): Json {
+  return json.length <= lengthMax ? (parsedJson(json) ?? json) : cut(json, lengthMax);
+}
+
+/** The name and the input as a model would have sent them. */
+export function callOf(tx: StateReader, effect: EffectRecord): { readonly toolName: string; readonly input: Json } {
+  const { name = calledName(effect), arguments: json = effect.input ?? "{}" } = approvedCall(effect) ?? {};
+  const input = jsonBeginning(json.slice(0, INPUT_LENGTH_MAX).toWellFormed()) ?? {};
+  if (effect.call === undefined)
+    return {
+      toolName: kindOf(effect) === "question" ? "ask_person" : name,
+      input: kindOf(effect) === "question" ? { question: cut(effect.question ?? "", INPUT_LENGTH_MAX) } : input,
+    };
+  return {
+    toolName: ASK + (tx.task(effect.call)?.to ?? "agent"),
+    input: { input: cut(tx.input(effect.call)?.input ?? "", INPUT_LENGTH_MAX) },
+  };
+}
+
+function resultOf(effect: EffectRecord, lengthMax: number): ReturnType<typeof outputOf> {
+  const { question, outcome, doubt } = effect;
+  if (question !== null) return outputOf(`A person was asked. ${answerOf(effect)}`, false);
+  if (outcome?.kind === "returned")
+    return outputOf(outcome.body === undefined ? valueIn(outcome.value, lengthMax) : cut(`${outcome.body.head}…`, lengthMax), false);
+  return outputOf(
+    outcome === null || doubt === true ? "It has no result, and may have happened." : cut(outcome.error.message, lengthMax),
+    true,
+  );
 }
 
 /** Calls of tools and of agents, and approvals after which no tool was called. */
-function isShown({ name, call, toolCall, question }: EffectRecord, later: readonly EffectRecord[]): boolean {
-  if (toolCall !== undefined && question !== null) return !later.some((effect) => effect.toolCall === toolCall);
-  return name.startsWith(TOOL_PREFIX) || call !== undefined;
+function isShown(effect: EffectRecord, later: readonly EffectRecord[]): boolean {
+  const { call, toolCall, question } = effect;
+  if (toolCall !== undefined && question !== null) return !later.some((other) => other.toolCall === toolCall);
+  return kindOf(effect) === "tool" || call !== undefined;
 }
 
 function lineOf(agent: string, effect: EffectRecord, lengthMax: number): string {
@@ -67,14 +127,22 @@ export interface CallNote {
   /** One line for each call, oldest first. */
   readonly calls: readonly string[];
   readonly facts: FactsDelta;
+  readonly messages: readonly ConversationMessage[];
+}
+
+export function listed({ heading, calls }: Pick<CallNote, "heading" | "calls">): string {
+  const earlier = calls.length <= CALLS_SHOWN ? [] : [`${calls.length - CALLS_SHOWN} earlier calls, which are not listed`];
+  return [...(heading === "" ? [] : [heading]), ...[...earlier, ...calls.slice(-CALLS_SHOWN)].map((call) => `- ${call}`)].join("\n");
 }
 
 export function withNote(
   app: Application,
   conversation: ConversationRecord,
-  { task, step, heading, calls, facts }: CallNote,
+  { task, step, heading, calls, facts, messages }: CallNote,
 ): ConversationRecord {
-  const earlier = calls.length <= CALLS_SHOWN ? [] : [`${calls.length - CALLS_SHOWN} earlier calls, which are not listed`];
-  const text = [...(heading === "" ? [] : [heading]), ...[...earlier, ...calls.slice(-CALLS_SHOWN)].map((call) => `- ${call}`)].join("\n");
-  return app.append(conversation, { type: "observed", task, step, by: CLUSTER_VOICE, text, facts });
+  const text = listed({ heading, calls });
+  const json = JSON.stringify(messages);
+  // Only texts that are full of control characters grow so much as JSON.
+  const told = utf8Length(json) <= limits.INLINE_BODY_BYTES_MAX ? { messages: json } : {};
+  return app.append(conversation, { type: "observed", task, step, by: CLUSTER_VOICE, text, facts, ...told });
 }

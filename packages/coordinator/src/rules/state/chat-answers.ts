@@ -2,7 +2,7 @@
  * Handles a message that answers an agent's question in the conversation. It opens no new task. Its sender gets the id of the task that asked, and
  * can follow that one. A repeated message gets the same task, by its key or by the id that the new task would have had.
  */
-import { type CommandResult, limits, type OpenTask } from "@triad/protocol";
+import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
 import { seenBefore } from "./admission.ts";
 import { type Application, ok } from "./application.ts";
 import { effectResolved } from "./effects.ts";
@@ -35,7 +35,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
     const by = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
     const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
     const withQuestion = app.append(conversation, { ...about, by, text: asked?.question ?? "" });
-    app.putConversation(app.append(withQuestion, { ...about, by: "user", text: input, ...takeFiles(app, command) }));
+    app.putConversation(app.append(withQuestion, { ...about, by: "user", ...labelsOf(command), text: input, ...takeFiles(app, command) }));
     const asker = app.tx.task(follow);
     if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });
   }

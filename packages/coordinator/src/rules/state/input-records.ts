@@ -1,10 +1,10 @@
 /** Record types for the request of a task, and for its check. The other record types are in records.ts. */
-import type { EarlierMessage, FactsDelta, FileView, Observation } from "@triad/protocol";
+import type { EarlierMessage, FactsDelta, FileView, Heard } from "@triad/protocol";
 
 /** The contents of the request. Separate from the task, because the task record is rewritten by every step. */
 export interface InputRecord {
   readonly input: string;
-  readonly observations: readonly Observation[];
+  readonly observations: readonly Heard[];
   readonly facts: FactsDelta;
   readonly files?: readonly FileView[];
   readonly embedding: Uint8Array | null;

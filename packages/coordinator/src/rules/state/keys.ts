@@ -173,6 +173,9 @@ export const keys = {
   holders: (source: string): string => `holder/${source}/`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
+  /** The instructions or the tools of requests, and how many effects refer to them. */
+  sentText: (digest: string): string => `sent/${digest}`,
+  sentUses: (digest: string): string => `sentuses/${digest}`,
   conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,
   conversationTasks: (conversation: string): string => `ctask/${conversation}/`,
   undoPage: (task: string, page: number): string => `undos/${task}/${page}`,

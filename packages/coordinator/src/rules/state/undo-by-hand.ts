@@ -34,6 +34,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   putJournal(app, place, { ...journal, count: journal.count + 1, undos: (journal.undos ?? 0) + 1 });
   const record: EffectRecord = {
     n: Math.max(0, ...effects.map(({ n }) => n)) + 1,
+    kind: "question",
     name: "undo the step by hand",
     inputDigest: "",
     onDoubt: "ask",

@@ -5,7 +5,7 @@
 import { CHECK_STEP, type EndStatus, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { membersOf } from "./assignment.ts";
-import { CALLS_SHOWN, callText, withNote } from "./call-notes.ts";
+import { CALLS_SHOWN, type CallNote, callOf, callText, listed, noteOf, withNote } from "./call-notes.ts";
 import { changesSince, factsOf, mergeFacts } from "./facts.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -21,6 +21,8 @@ interface UndoneStep {
   /** The last event before its first start, if it has work to undo. */
   readonly sees: number | undefined;
   readonly calls: readonly string[];
+  /** The same for a model, in words that are no example of a call. */
+  readonly told: readonly string[];
   /** The facts that only tools without `undo` have set. */
   readonly lasting: readonly string[];
 }
@@ -47,10 +49,13 @@ export function withoutUndone(app: Application, task: TaskRecord, conversation: 
   const heading = `The task ${status === "cancelled" ? "was cancelled" : status}, so these calls are undone. What was said about them is no longer true.`;
   const newest: UndoneStep[] = [];
   for (const step of stepsWithUndo(app.tx, task, "newestFirst")) if (newest.push(step) === STEPS_READ_MAX) break;
-  const calls = newest.toReversed().flatMap((step) => step.calls);
-  const said = newest.at(-1)?.n === first.n ? { heading, calls } : { heading: `${heading} ${ONLY_LAST}`, calls: calls.slice(-CALLS_SHOWN) };
+  const listOf = (form: "calls" | "told"): Pick<CallNote, "heading" | "calls"> => {
+    const calls = newest.toReversed().flatMap((step) => step[form]);
+    return newest.at(-1)?.n === first.n ? { heading, calls } : { heading: `${heading} ${ONLY_LAST}`, calls: calls.slice(-CALLS_SHOWN) };
+  };
+  const messages = [noteOf(listed(listOf("told")))];
   const latest = Array.from({ length: STEPS_READ_MAX }, (_, i) => task.steps + 1 - i).find((n) => stepAt(n) !== undefined);
-  return withNote(app, merged, { task: task.id, step: latest ?? newest[0]?.n ?? first.n, ...said, facts });
+  return withNote(app, merged, { task: task.id, step: latest ?? newest[0]?.n ?? first.n, ...listOf("calls"), facts, messages });
 }
 
 function* stepsWithUndo(tx: StateReader, task: TaskRecord, order: "oldestFirst" | "newestFirst"): Generator<UndoneStep> {
@@ -74,7 +79,10 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
   if (undone.length === 0 && all.some(isOutside)) return undefined;
   const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
   const calls = undone.map(({ k, effect }) => `${callText(memberOf(tx, task, n, k)?.agent ?? "an agent", effect)}. This was undone.`);
-  return { n, sees: undone[0]?.sees, calls, lasting: all.flatMap(factNames).filter((name) => !taken.has(name)) };
+  const told = undone
+    .map(({ effect }) => callOf(tx, effect))
+    .map(({ toolName, input }) => `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.`);
+  return { n, sees: undone[0]?.sees, calls, told, lasting: all.flatMap(factNames).filter((name) => !taken.has(name)) };
 }
 
 const isOutside = (effect: EffectRecord): boolean => effectKind(effect).work === "deed" || effect.call !== undefined;

@@ -116,7 +116,10 @@ export interface Sides {
  * steps. A version that is being tried with a share of the tasks does not get more of them because the other version is busy.
  */
 export function sidesFor(tx: StateReader, agent: string, task: TaskRecord, member: Member | undefined): Sides {
-  const up = tx.workers().filter((worker) => worker.state === "up" && (!isInCheck(task) || canCheck(worker)));
+  // A worker of level 3 knows no checks, and can't read a round that is stored as messages.
+  const isAble = (worker: WorkerRecord): boolean =>
+    canCheck(worker) || !(isInCheck(task) || tx.conversation(task.conversation)?.hasMessages);
+  const up = tx.workers().filter((worker) => worker.state === "up" && isAble(worker));
   const rollout = tx.rollout();
   if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current)) return { own: up, others: [] };
   const able = up.filter((worker) => hasAgent(tx, versionOf(tx, worker), agent));

@@ -4,7 +4,7 @@
  *
  * C1: `seq` counts from 1 without gaps.
  * C2: `prev` is the id of the previous event, or empty for the first. So the last id (the root) fixes the whole history.
- * C3: `id` is the SHA-256 of the canonical bytes of all other fields. Changing this form would break every stored chain; golden files protect it.
+ * C3: `id` is the SHA-256 of the canonical bytes of all other fields, except `user` and `messages`. Changing this form would break every stored chain; golden files protect it.
  */
 import { CanonicalError, hashCanonical, type TranscriptEvent } from "@triad/protocol";
 
@@ -51,7 +51,7 @@ export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): str
 
 /** Returns the event as the next link of a chain. */
 export function appendEvent(previous: ChainEnd, event: Omit<TranscriptEvent, "seq" | "prev" | "id">, sha256: Sha256): TranscriptEvent {
-  const { type, at, task, step, by, text, body, facts, files } = event;
+  const { type, at, task, step, by, text, body, facts, files, user, messages } = event;
   const stored = body === undefined ? {} : { body };
   const linked = {
     seq: previous.seq + 1,
@@ -65,6 +65,8 @@ export function appendEvent(previous: ChainEnd, event: Omit<TranscriptEvent, "se
     ...stored,
     facts,
     ...(files === undefined ? {} : { files }),
+    ...(user === undefined ? {} : { user }),
+    ...(messages === undefined ? {} : { messages }),
   };
   return { ...linked, id: eventId(linked, sha256) };
 }

@@ -56,6 +56,9 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
       operationId: "getStep",
       summary: "Everything that the log has about a step: its effects, its failed attempts, and its result once it is committed.",
       params: effectParamsSchema,
+      querystring: z.object({
+        request: z.exactOptional(z.enum(["true", "false"])).describe("`false` leaves out what the model of a round was sent."),
+      }),
       response: {
         200: jsonAnswer(
           "A committed step, or one that is running, is waiting or made its task fail.",
@@ -67,7 +70,7 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     handler: async (request, reply) => {
       const id = taskId(request.params.id);
       if (!/^[1-9]\d{0,8}$/.test(request.params.n)) throw new TriadError("TRIAD_TASK_NOT_FOUND", "The task has no step with this number.");
-      return large.send(reply, await reads.step(id, Number(request.params.n)));
+      return large.send(reply, await reads.step(id, Number(request.params.n), request.query.request !== "false"));
     },
   });
 

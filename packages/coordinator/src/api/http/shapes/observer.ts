@@ -1,5 +1,5 @@
 /** The shapes of answers for people who look at a cluster: lists, timelines, everything about a step, and live data. See tasks.ts. */
-import { viewReportSchema } from "@triad/protocol";
+import { EFFECT_KINDS, viewReportSchema } from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, json, optional, time, whole } from "./parts.ts";
@@ -87,6 +87,14 @@ export const timelineView = z
   .object({ conversation: z.string(), tasks: z.array(taskTimelineView), tasksLeftOut: whole })
   .meta({ id: "Timeline" });
 
+export const requestView = z
+  .object({
+    instructions: z.string().describe("The system message, up to 65,536 characters."),
+    tools: z.array(json).describe("Each with its name, its description and the schema of its input."),
+    settings: z.record(z.string(), json),
+    messages: z.array(json).describe("In the format of the AI SDK. A file is a reference here."),
+  })
+  .meta({ id: "ModelRequest" });
 export const effectView = z
   .object({
     n: whole,
@@ -97,6 +105,9 @@ export const effectView = z
       .describe(
         "`generate` is a model call, `tool:NAME` a tool call, `ask` a question, `turn.embed` the vector of a text. Other names come from the agent's code.",
       ),
+    kind: optional(z.enum(EFFECT_KINDS)).describe(
+      "What it is, whatever its name. `message` and `poll` belong to a call of an agent elsewhere, `listing` reads the tools of an MCP server, and `note` is a value that the step made.",
+    ),
     state: z
       .enum(["running", "done", "failed", "waiting", "again"])
       .describe("`running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again."),
@@ -106,6 +117,7 @@ export const effectView = z
     ),
     output: optional(json).describe("Its result. With `outputBytes`: only the beginning, as text."),
     outputBytes: optional(whole),
+    request: optional(requestView).describe("For the model of a round, once the call has ended: what it was sent."),
     error: optional(taskError),
     question: optional(z.string()),
     choices: optional(z.array(z.string())),

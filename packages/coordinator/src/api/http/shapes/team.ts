@@ -23,13 +23,17 @@ export const transcriptEvent = z.object({
   text: z
     .string()
     .describe(
-      "`opened`: the input. `step`: the output. `observed`: the text. `ended`: the status, or `refused`. `round`: JSON with `text`, `calls` and `results`, or with `summary`.",
+      "`opened`: the input. `step`: the output. `observed`: the text. `ended`: the status, or `refused`. `round`: JSON with `text`, `calls` and `results`, or with `summary`. A round is stored as messages, and its id covers those.",
     ),
   body: optional(z.object({ ref: z.string(), bytes: whole, chunks: z.array(z.string()) })).describe(
     "Present if the output is stored outside the log. The id then covers this reference and the beginning of the text.",
   ),
   facts: facts.describe("Facts that the event set or removed."),
   files: optional(z.array(fileView)).describe("The files that came with a user's message."),
+  user: optional(z.string()).describe("The person who wrote a user's message. The id does not cover this field, nor the next."),
+  messages: optional(z.string()).describe(
+    "JSON: what models get in place of a note's text, or before the end of a task, such as an answer that was stopped.",
+  ),
 });
 
 export const conversationView = z

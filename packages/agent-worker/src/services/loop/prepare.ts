@@ -1,6 +1,6 @@
 /** Builds what a round asks its model: the next move, or a summary if the history no longer fits. */
 import { hash } from "node:crypto";
-import type { Dispatch, Json } from "@triad/protocol";
+import { type Dispatch, isShared, type Json, partsIn, type SentRequest, textIn } from "@triad/protocol";
 import { countTokens } from "../../core/index.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { Tool } from "../../turn.ts";
@@ -8,8 +8,9 @@ import { askedFor } from "../calls/typed-answer.ts";
 import type { ModelRequest } from "../model.ts";
 import { toolSpecs } from "../models/generate-options.ts";
 import { describe } from "../models/tool-size.ts";
+import { fitted } from "./fit.ts";
 import type { History } from "./history.ts";
-import { messagesIn, note, openingOf, type Part, partsOf, readerOf, tokensIn, tooOld } from "./history-messages.ts";
+import { readerOf, releasedMessages } from "./released-messages.ts";
 
 /** What is recorded with the answer, so that a replay needs no history. */
 export interface Plan {
@@ -17,8 +18,12 @@ export interface Plan {
   readonly request: string;
   /** Set if the answer is a summary: the first event that it does not cover. */
   readonly summaryUpTo?: number;
+  /** The summary covers the messages of several users. */
+  readonly isShared?: true;
   /** The model had to answer without tools. */
   readonly isLast?: true;
+  /** The model's last answer could not be used. */
+  readonly isAgain?: true;
   /** The model has been asked to answer again often enough. */
   readonly mustFit?: true;
 }
@@ -32,17 +37,21 @@ export interface RoundGiven {
   readonly contextTokens: number;
 }
 
-const SUM_UP =
-  "Sum up the conversation above for yourself, because you will no longer see it: what the user wants, what was done and found, " +
-  "with all names, numbers and ids that may be needed again, and what is left to do. Write only the summary.";
-/** The share of the room that a summary leaves as it is. */
-const KEPT_SHARE = 1 / 3;
+export interface Prepared {
+  readonly request: ModelRequest;
+  readonly plan: Plan;
+  /** What is recorded to show the request. */
+  readonly sent: SentRequest;
+  /** The request as feature level 3 made it. Only its recordings need it. */
+  released(): ModelRequest;
+}
+
 /** The least room for the history, however long instructions and tools are. */
 const ROOM_SHARE_MIN = 1 / 4;
 const MISFITS_MAX = 2;
 
 /** Returns the request for a model of the agent's list. */
-export async function requestsOf(given: RoundGiven): Promise<(model: string | undefined) => { request: ModelRequest; plan: Plan }> {
+export async function prepare(given: RoundGiven): Promise<(model: string | undefined) => Prepared> {
   const { dispatch, definition, instructions, tools, history, contextTokens } = given;
   const { output: schema, roundsMax = 1, settings } = definition;
   const system = schema === undefined ? instructions : `${instructions}\n\n${askedFor(schema)}`;
@@ -51,28 +60,43 @@ export async function requestsOf(given: RoundGiven): Promise<(model: string | un
   const fixed = tokensOfSystem(definition, system) + described.reduce((sum, { tokens }) => sum + tokens, 0);
   const room = Math.max(contextTokens - fixed, Math.floor(contextTokens * ROOM_SHARE_MIN));
   const isLast = (dispatch.rounds ?? 0) + 1 >= roundsMax;
-  const misfits = history.entries.length - 1 - history.entries.findLastIndex(({ round }) => round?.reply === undefined);
-  const isAskedAgain = misfits > 0 && !/[{[]/.test(history.entries.at(-1)?.round?.text ?? "");
-  return (model) => {
-    const reader = readerOf(dispatch, model, tools, room);
-    const opening = openingOf(history, reader);
-    const parts = partsOf(history, reader);
-    const older = toSumUp(parts, room, opening.tokens);
-    // A summary's request is the beginning of the last one, so the provider has cached it.
-    // It lacks the user's facts, because the summary stays in a conversation that other people may share.
-    const summed = () => [openingOf(history, { ...reader, userFacts: {} }), ...parts.slice(0, older), { messages: [note(SUM_UP)] }];
-    const messages = messagesIn(older === 0 ? [opening, ...parts] : summed());
-    const toolsOver = specs.length > 0 && (older > 0 || isLast);
-    const asked = { system, messages: messages as unknown as Json[], ...settings, ...(toolsOver ? { toolsOver } : {}) };
+  const misfits = history.entries.length - 1 - history.entries.findLastIndex(({ messages }) => partsIn(messages, "again").length === 0);
+  const isAskedAgain = misfits > 0 && !/[{[]/.test(textIn(history.entries.at(-1)?.messages ?? []));
+
+  const requestOf = (messages: readonly object[], isSummary: boolean): ModelRequest => {
+    const toolsOver = specs.length > 0 && (isSummary || isLast);
+    const asked = { system, messages: messages as Json[], ...settings, ...(toolsOver ? { toolsOver } : {}) };
     const key = hash(
       "sha256",
       JSON.stringify([{ ...asked, messages: messages.map(digestOf) }, described.map(({ digest }) => digest)]),
       "hex",
     );
-    const request = { ...asked, key, prompt: dispatch.input, ...(specs.length === 0 ? {} : { tools: specs }) };
-    if (older > 0) return { request, plan: { request: key, summaryUpTo: (parts[older] as Part).seq } };
-    const plan: Plan = { request: key, ...(isLast ? { isLast } : {}), ...(isLast || misfits >= MISFITS_MAX ? { mustFit: true } : {}) };
-    return { request: schema === undefined ? request : { ...request, schema, ...(isAskedAgain ? { isAskedAgain } : {}) }, plan };
+    const typed = isSummary || schema === undefined ? {} : { schema, ...(isAskedAgain ? { isAskedAgain } : {}) };
+    return { cache: true, ...asked, key, prompt: dispatch.input, ...(specs.length === 0 ? {} : { tools: specs }), ...typed };
+  };
+
+  return (model) => {
+    const { messages, selection, known } = fitted(history, dispatch, model ?? "", room);
+    const { summaryUpTo } = selection;
+    const request = requestOf(messages, summaryUpTo !== undefined);
+    const flags =
+      summaryUpTo === undefined
+        ? { isLast, isAgain: misfits > 0, mustFit: isLast || misfits >= MISFITS_MAX }
+        : { summaryUpTo, isShared: isShared(history.entries) };
+    const shownSettings = JSON.stringify({ ...settings, ...(request.toolsOver === true ? { toolChoice: "none" } : {}) });
+    return {
+      request,
+      plan: { request: request.key, ...Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== false)) },
+      sent: {
+        selection: JSON.stringify(selection),
+        texts: [
+          system,
+          `{"settings":${shownSettings},"tools":[${described.map(({ json }) => json).join()}]}`,
+          ...(known === undefined ? [] : [known]),
+        ],
+      },
+      released: () => requestOf(...releasedMessages(history, readerOf(dispatch, model, tools, room))),
+    };
   };
 }
 
@@ -93,11 +117,4 @@ function digestOf(message: object): string {
   const digest = digests.get(message) ?? hash("sha256", JSON.stringify(message), "base64");
   digests.set(message, digest);
   return digest;
-}
-
-/** How many of the oldest parts the next summary covers. An agent with a small window needs several summaries for what a larger one has left. */
-function toSumUp(parts: readonly Part[], room: number, opening: number): number {
-  if (opening + tokensIn(parts) <= room) return 0;
-  const readable = parts.length - tooOld(parts.toReversed(), room - opening);
-  return Math.min(tooOld(parts, room * KEPT_SHARE), readable);
 }

@@ -1,6 +1,5 @@
-/** Converts model requests and answers to the AI SDK's format and back. */
+/** Converts a request to the options of the AI SDK. */
 import type { JSONObject, JSONSchema7 } from "@ai-sdk/provider";
-import type { Json } from "@triad/protocol";
 import { type ModelMessage, Output, type ToolSet } from "ai";
 import { closedSchema, isSchema } from "../../services/calls/answer-schema.ts";
 import { WRAPPER } from "../../services/calls/typed-answer.ts";
@@ -69,16 +68,4 @@ function toolSetOf(tools: readonly ToolSpec[]): ToolSet {
       ] as const,
   );
   return Object.fromEntries(declared) as ToolSet;
-}
-
-/** The full answer, if the provider sent more than text and calls. It expects reasoning, signatures and similar parts back with the next request. */
-export function partsOf(responseMessages: readonly ModelMessage[]): { readonly parts?: Json } {
-  const content = responseMessages.find(({ role }) => role === "assistant")?.content;
-  if (!Array.isArray(content)) return {};
-  const isMore = content.some(({ type, ...part }) => (type !== "text" && type !== "tool-call") || hasFields(part));
-  return isMore ? { parts: JSON.parse(JSON.stringify(content)) as Json } : {};
-}
-
-function hasFields(part: object): boolean {
-  return "providerOptions" in part && typeof part.providerOptions === "object" && Object.keys(part.providerOptions ?? {}).length > 0;
 }

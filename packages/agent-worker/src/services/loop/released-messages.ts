@@ -1,19 +1,51 @@
 /**
- * Turns a history into the messages for one agent's model. Pure.
- *
- * - M1: An event always gives one reader the same messages. So the prompt only grows between two summaries, and the provider's cache serves it.
- * - M2: A round is sent as it was, with its signed thoughts, only to the agent and the model that made it, and only while the agent has those tools. Providers
- *   refuse anything else. All other readers get a note.
- * - M3: Neither a user nor a tool can write the tag of a note.
+ * The messages that feature level 3 made of a history, with the calls of others as notes. They must never change: the recorded calls of hand-written steps are
+ * found by them, and so are the answers in the recordings of that release. The loop itself uses `piecesOf` of the protocol.
  */
-import { CLUSTER_VOICE, type Dispatch, type Json, limits, REFUSED } from "@triad/protocol";
+import {
+  CLUSTER_VOICE,
+  type Dispatch,
+  type Json,
+  limits,
+  REFUSED,
+  type ReleasedRound as Round,
+  releasedRound,
+  SUM_UP,
+  TRANSFER,
+  withFileLines,
+} from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { beginningWithin, countTokens, fits, withFileLines } from "../../core/index.ts";
-import { type Output, toldOf } from "../models/told-output.ts";
-import { TRANSFER } from "./agent-tools.ts";
-import type { Entry, History, Round } from "./history.ts";
+import { beginningWithin, countTokens, fits, withoutThoughts } from "../../core/index.ts";
+import { loopMessagesOf } from "../models/round-messages.ts";
+import { type Output, tokensOf, toldOf } from "../models/told-output.ts";
+import { tooOld, toSumUp } from "./fit.ts";
+import type { History, Entry as NewEntry } from "./history.ts";
 
-export interface Reader {
+interface Entry extends Omit<NewEntry, "messages"> {
+  readonly round?: Round;
+  /** The round as its own model gets it. */
+  readonly messages?: readonly ModelMessage[];
+}
+
+const converted = new WeakMap<NewEntry, readonly Entry[]>();
+
+/** Nothing for a summary, and for an answer that was then kept only as a text. */
+function asReleased(entry: NewEntry): readonly Entry[] {
+  const { messages: said, ...rest } = entry;
+  if (entry.type !== "round") return [rest];
+  const known = converted.get(entry);
+  if (known !== undefined) return known;
+  const stored = releasedRound(said);
+  const isKept =
+    "calls" in stored && (stored.reply !== undefined || said.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
+  const round = isKept ? { ...stored, text: withoutThoughts(stored.text) } : undefined;
+  const messages = round && loopMessagesOf(round);
+  const made = round === undefined || messages === undefined ? [] : [{ ...rest, round, messages, tokens: tokensOf(messages) }];
+  converted.set(entry, made);
+  return made;
+}
+
+interface Reader {
   readonly agent: string;
   readonly model: string | undefined;
   readonly tools: Readonly<Record<string, unknown>>;
@@ -34,7 +66,7 @@ export function readerOf(
 }
 
 /** The messages of one event. */
-export interface Part {
+interface Part {
   readonly seq: number;
   readonly messages: readonly ModelMessage[];
   readonly tokens: number;
@@ -46,16 +78,15 @@ const SUMMARY_SHARE = 0.25;
 
 const GOES_ON = "The work on an earlier message goes on.";
 
-/** M3 */
 const plain = (text: string): string => text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
 
-export const note = (text: string): ModelMessage => ({ role: "user", content: `<triad>${plain(text)}</triad>` });
+const note = (text: string): ModelMessage => ({ role: "user", content: `<triad>${plain(text)}</triad>` });
 
 const within = (text: string, tokensMax: number): string =>
   fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
 
 /** What stands before the events: what is known about the user, the summary, and a word about what is missing. */
-export function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
+function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
   const known = Object.keys(userFacts)
     .sort()
     .map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]);
@@ -63,15 +94,15 @@ export function openingOf({ summary, isCut }: History, { room, userFacts = {} }:
     ...(known.length === 0
       ? []
       : [within(`What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`, Math.floor(room * SUMMARY_SHARE))]),
-    ...(summary === undefined ? [] : [within(summary, Math.floor(room * SUMMARY_SHARE))]),
+    ...(summary === undefined ? [] : [within(summary.text, Math.floor(room * SUMMARY_SHARE))]),
     ...(isCut ? ["Earlier messages are not shown."] : []),
   ];
   return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };
 }
 
-export function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
+function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
   const refused = new Set(all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
-  const entries = all.filter(({ task, summary }) => !refused.has(task) && summary === undefined);
+  const entries = all.filter(({ task }) => !refused.has(task)).flatMap(asReleased);
   const tokensMax = Math.floor(reader.room * EVENT_SHARE);
   const parts = entries.flatMap((entry, i) => {
     const cut = (text: string): string => (entry.tokens > tokensMax ? within(text, tokensMax) : text);
@@ -118,7 +149,6 @@ function messagesOfEntry(
   return [note(`${by} said: ${JSON.stringify(cut(text))}`)];
 }
 
-/** M2 */
 function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
   if (round === undefined || by !== agent || round.model !== model) return false;
   const parts = (round.parts ?? []) as readonly { readonly type: string; readonly toolName?: string }[];
@@ -146,7 +176,7 @@ function callsOf(by: string, { text, calls, results, outputs = [], failed = [] }
 }
 
 /** The messages of these parts. Some providers refuse two user messages in a row, or a history that the user does not begin. */
-export function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
+function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
   const all: ModelMessage[] = [];
   for (const message of parts.flatMap(({ messages }) => messages)) {
     const last = all.at(-1);
@@ -158,21 +188,19 @@ export function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessa
   return all;
 }
 
-export const tokensIn = (parts: readonly Part[]): number => parts.reduce((sum, { tokens }) => sum + tokens, 0);
-
-/** How many of the oldest parts must go so that the others fit. The newest one always stays. */
-export function tooOld(parts: readonly Part[], tokensMax: number): number {
-  let room = tokensMax;
-  const last = parts.findLastIndex(({ tokens }) => {
-    room -= tokens;
-    return room < 0;
-  });
-  return Math.max(0, Math.min(parts.length - 1, last + 1));
-}
-
 /** For a step that writes no summaries: the newest events that fit. */
 export function newestMessages(history: History, reader: Reader): ModelMessage[] {
   const parts = partsOf(history, reader);
   const first = tooOld(parts, reader.room - openingOf(history, reader).tokens);
   return messagesIn([openingOf(first === 0 ? history : { ...history, isCut: true }, reader), ...parts.slice(first)]);
+}
+
+/** For a round: its messages, and whether they ask for a summary. */
+export function releasedMessages(history: History, reader: Reader): readonly [ModelMessage[], boolean] {
+  const opening = openingOf(history, reader);
+  const parts = partsOf(history, reader);
+  const upTo = toSumUp(parts, reader.room, opening.tokens);
+  if (upTo === undefined) return [messagesIn([opening, ...parts]), false];
+  const covered = parts.filter(({ seq }) => seq < upTo);
+  return [messagesIn([openingOf(history, { ...reader, userFacts: {} }), ...covered, { messages: [note(SUM_UP)] }]), true];
 }

@@ -1,0 +1,38 @@
+/** The text of an answer for its reader, from the parts of a stream or of a whole answer. The parts themselves stay as they are. */
+import type { LanguageModelV4Content, LanguageModelV4StreamPart, SharedV4ProviderMetadata } from "@ai-sdk/provider";
+import { isCompaction } from "@triad/protocol";
+
+/** Claude's summary of a long history, and what OpenAI's models say while they work. */
+const isAside = (data: SharedV4ProviderMetadata | undefined): boolean =>
+  isCompaction(data) || Object.values(data ?? {}).some((own) => own["phase"] === "commentary");
+
+export class SpokenText {
+  private readonly asides = new Set<string>();
+  private last = "";
+  /** A provider has run a tool since the last text. Other texts are parts of one sentence, such as those around a citation. */
+  private isApart = false;
+
+  /** Returns what this part adds to the text. */
+  next(part: LanguageModelV4StreamPart | LanguageModelV4Content): string {
+    if (part.type === "tool-result") this.isApart = true;
+    if (part.type === "text-start") {
+      if (isAside(part.providerMetadata)) this.asides.add(part.id);
+      else this.asides.delete(part.id);
+    }
+    if (part.type === "text") return isAside(part.providerMetadata) ? "" : this.said(part.text);
+    return part.type === "text-delta" && !this.asides.has(part.id) ? this.said(part.delta) : "";
+  }
+
+  private said(piece: string): string {
+    if (piece === "") return "";
+    const gap = this.isApart && /^\S\S$/.test(this.last + piece.charAt(0)) ? "\n\n" : "";
+    this.isApart = false;
+    this.last = piece.slice(-1);
+    return gap + piece;
+  }
+}
+
+export function spokenText(content: readonly LanguageModelV4Content[]): string {
+  const spoken = new SpokenText();
+  return content.map((part) => spoken.next(part)).join("");
+}

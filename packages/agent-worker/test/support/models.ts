@@ -1,0 +1,21 @@
+/** Fake models, and calls of any model as a step makes them. */
+import { askModel } from "../../src/adapters/models/ask-sdk.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
+import { answeringModel } from "../../src/services/models/answering-model.ts";
+import type { SdkPorts } from "../../src/services/ports.ts";
+
+const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));
+
+/** Already loaded, so that no test waits for an import. */
+export const MODELS_ONLY: SdkPorts = { ask: askModel, mcp: unused, a2a: unused };
+
+type OnText = (piece: string) => void;
+
+export const fakeModel = (
+  label: string,
+  answer: (request: ModelRequest, signal: AbortSignal, onText?: OnText) => Promise<ModelAnswer>,
+): Model => answeringModel(label, ({ request, onText }, signal) => answer(request, signal, onText));
+
+/** @param onText asks for a stream */
+export const answerOf = (model: Model, request: ModelRequest, signal: AbortSignal, onText?: OnText): Promise<ModelAnswer> =>
+  askModel(model, { request, onText }, signal);

@@ -1,0 +1,37 @@
+/** Asks a worker what a running step has streamed so far, before its task is stopped. */
+import { MESSAGES_LEVEL, mintId, type NoteShown } from "@triad/protocol";
+import type { Clock, Messenger } from "../../ports.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+
+/** A worker that is gone, or one of the previous release, does not answer. The task is then stopped without its text. */
+const ANSWER_MS = 1_000;
+
+interface Ports {
+  readonly state: StateReader;
+  readonly clock: Clock;
+  readonly messenger: Messenger;
+  readonly randomBytes: (count: number) => Uint8Array;
+}
+
+/** Undefined if nothing was shown, or if no model would read it. */
+export async function shownText({ state, clock, messenger, randomBytes }: Ports, task: string): Promise<NoteShown | undefined> {
+  const { n: step = 0, members = [] } = state.task(task)?.step ?? {};
+  const [member, ...others] = members;
+  if (member?.state !== "assigned" || member.worker === null || others.length > 0 || state.level() < MESSAGES_LEVEL) return undefined;
+  if (state.agent(member.agent ?? "")?.manifest.instructed === undefined) return undefined;
+  const { fence, worker } = member;
+  const { promise, resolve } = Promise.withResolvers<string>();
+  // An id of its own, so that no reader of the task gets the reply.
+  const to = mintId("task", randomBytes);
+  let heard = "";
+  const unsubscribe = messenger.onLiveEvents(to, ({ n, text: piece }) => {
+    heard += piece;
+    if (n === 0) resolve(heard);
+  });
+  const cancel = clock.schedule(ANSWER_MS, () => resolve(heard));
+  messenger.toWorker(worker, { kind: "retell", fence, to });
+  const text = await promise;
+  unsubscribe();
+  cancel();
+  return text.trim() === "" ? undefined : { type: "NoteShown", task, step, text };
+}

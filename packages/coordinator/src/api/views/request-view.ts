@@ -1,0 +1,47 @@
+/** Builds the request of a round again, with the function that made it. */
+import {
+  type Json,
+  jsonBeginning,
+  messagesOf,
+  openingOf,
+  parsedJson,
+  piecesOf,
+  promptOf,
+  type RequestView,
+  type SaidEntry,
+  type Selection,
+  type StoredBody,
+  summaryOf,
+} from "@triad/protocol";
+import type { EffectRecord } from "../../rules/state/records.ts";
+import { sentText } from "../../rules/state/sent-texts.ts";
+import type { StateReader } from "../../rules/state/state-reader.ts";
+import { Pace } from "./pace.ts";
+
+/** Undefined if the effect has recorded no request. @throws what `readBody` throws */
+export async function requestView(
+  state: StateReader,
+  conversation: string,
+  { request }: EffectRecord,
+  readBody: (body: StoredBody) => Promise<string>,
+): Promise<RequestView | undefined> {
+  if (request === undefined) return undefined;
+  const [selected, ...digests] = request;
+  const selection = JSON.parse(selected) as Selection;
+  const [instructions = "", setup = "", known] = digests.map((digest) => sentText(state, digest));
+  const { settings = {}, tools = [] } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
+  const entries: SaidEntry[] = [];
+  const pace = new Pace();
+  for (let seq = selection.from; seq <= selection.to; seq++) {
+    const event = state.event(conversation, seq);
+    if (event === undefined) return undefined;
+    const text = event.body === undefined ? event.text : await readBody(event.body);
+    entries.push({ ...event, messages: messagesOf({ ...event, text }) });
+    if (pace.took(text.length)) await pace.rest();
+  }
+  const summary = entries
+    .flatMap((entry) => (summaryOf(entry) === undefined ? [] : [{ seq: entry.seq, text: summaryOf(entry)?.text ?? "" }]))
+    .at(-1);
+  const messages = promptOf(openingOf(known, summary, selection), piecesOf(entries, selection), selection);
+  return { instructions, tools, settings, messages: messages as unknown as Json[] };
+}

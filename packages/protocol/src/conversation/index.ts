@@ -1,0 +1,19 @@
+/** A conversation as a list of messages, and what a model gets of it. */
+export {
+  ASK,
+  CLUSTER_VOICE,
+  holdsMessages,
+  MESSAGES_LEVEL,
+  messagesOf,
+  REFUSED,
+  releasedText,
+  roundText,
+  TRANSFER,
+} from "./event-messages.ts";
+export { fileLine, filesIn, splitAtFiles, withFileLines } from "./file-lines.ts";
+export { type ConversationMessage, type MessagePart, outputOf, partsIn, textIn } from "./message.ts";
+export { note, type PromptMessage } from "./notes.ts";
+export { isShared, type Piece, piecesOf, type Reader, type SaidEntry, summaryOf } from "./prompt.ts";
+export { messagesOfRound, type ReleasedRound, type ReleasedText, releasedRound } from "./released-round.ts";
+export { isCompaction, ownForm } from "./round-forms.ts";
+export { openingOf, promptOf, type Selection, SUM_UP } from "./selection.ts";

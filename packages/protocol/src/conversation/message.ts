@@ -1,0 +1,116 @@
+/**
+ * A conversation is a list of messages, and a message is a list of parts. This is a stored format, so it only grows. The parts of a model have the field names of
+ * the AI SDK 7, but they don't follow later versions of it. A reader keeps the parts whose type it does not know, and passes over them.
+ */
+import type { FileView } from "../api-types.ts";
+import type { Json } from "../json.ts";
+
+interface FromProvider {
+  /** By provider: signatures, ids of items, citations. Only the model that sent it gets it back. */
+  readonly providerOptions?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
+}
+
+export interface TextPart extends FromProvider {
+  readonly type: "text" | "reasoning";
+  readonly text: string;
+}
+
+/** A page or a document that the model has used. */
+export interface SourcePart extends FromProvider {
+  readonly type: "source";
+  readonly url?: string;
+  readonly title?: string;
+}
+
+export interface FilePart extends FromProvider {
+  readonly type: "file" | "reasoning-file";
+  readonly mediaType: string;
+  readonly file?: FileView;
+  /** Base64, in place of `file`, if a model's file could not be stored. */
+  readonly data?: string;
+}
+
+export interface CallPart extends FromProvider {
+  readonly type: "tool-call";
+  readonly toolCallId: string;
+  readonly toolName: string;
+  readonly input: Json;
+  /** What the tool's schema has made of the input, if that differs. */
+  readonly used?: Json;
+  /** The provider runs the tool. Its result is a part of this answer, or of the next one. */
+  readonly providerExecuted?: boolean;
+}
+
+/** The type is `text`, `json`, `error-text`, `error-json`, or `content` for a list of texts and files. */
+export type ToolOutput = { readonly type: string; readonly value?: Json };
+
+export interface ResultPart extends FromProvider {
+  readonly type: "tool-result";
+  readonly toolCallId: string;
+  readonly toolName: string;
+  readonly output: ToolOutput;
+  /** The tool has made this output for the model, with `toModelOutput`. */
+  readonly isConverted?: true;
+  /** The pictures that a provider's tool has made. The output has these references where it had their bytes. */
+  readonly files?: readonly FileView[];
+}
+
+/** Data that only its provider understands, such as a compacted history. */
+interface CustomPart extends FromProvider {
+  readonly type: "custom";
+  readonly kind: string;
+}
+
+/** What Triad itself says. */
+export type TriadPart =
+  /** `from` is the first event that it does not cover. `isShared`: the messages that it covers had several users. */
+  | { readonly type: "summary"; readonly text: string; readonly from: number; readonly isShared?: true }
+  /** The answer before it could not be used, and the model was told this. */
+  | { readonly type: "again"; readonly text: string }
+  | { readonly type: "handoff"; readonly to: string }
+  /** A task has ended. `text` is its status, with the code of its error. */
+  | { readonly type: "ended"; readonly how: "completed" | "refused" | "interrupted" | "early"; readonly text: string }
+  /** For example, what was undone. */
+  | { readonly type: "note"; readonly text: string };
+
+export type MessagePart = TextPart | SourcePart | FilePart | CallPart | ResultPart | CustomPart | TriadPart;
+
+export interface ConversationMessage {
+  readonly role: "user" | "assistant" | "tool" | "triad";
+  /** The agent, or "user". */
+  readonly by: string;
+  /** The person who wrote it, if the request has named one. */
+  readonly user?: string;
+  /** The model that wrote it, or that it replies to. Absent if that makes no difference, as for a plain answer. */
+  readonly model?: string;
+  /** The answer was stopped, and this is what its reader had seen. */
+  readonly isStopped?: true;
+  readonly parts: readonly MessagePart[];
+}
+
+type PartOf<Type> = MessagePart extends infer Part
+  ? Part extends { readonly type: infer Own }
+    ? Type extends Own
+      ? Part
+      : never
+    : never
+  : never;
+
+/** The parts of these messages that have this type. */
+export function partsIn<Type extends MessagePart["type"]>(
+  messages: readonly Pick<ConversationMessage, "parts">[],
+  type: Type,
+): readonly PartOf<Type>[] {
+  return messages.flatMap(({ parts }) => parts.filter((part) => part.type === type)) as PartOf<Type>[];
+}
+
+export const textIn = (messages: readonly Pick<ConversationMessage, "parts">[]): string =>
+  partsIn(messages, "text")
+    .map(({ text }) => text)
+    .join("");
+
+/** A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens. */
+export function outputOf(value: Json, hasFailed: boolean): ToolOutput {
+  const type = typeof value === "string" && value !== "" ? "text" : "json";
+  return { type: hasFailed ? `error-${type}` : type, value };
+}

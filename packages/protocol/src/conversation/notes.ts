@@ -1,0 +1,29 @@
+/** Triad speaks to a model in notes, which have a tag. Nobody else may write that tag. */
+import type { Json } from "../json.ts";
+
+/** A message for a model, in the AI SDK's format. */
+export type PromptMessage =
+  | { readonly role: "user"; readonly content: string }
+  | { readonly role: "assistant" | "tool"; readonly content: string | readonly PromptPart[]; readonly providerOptions?: Json };
+
+export interface PromptPart {
+  readonly type: string;
+  readonly toolCallId?: string;
+  readonly providerExecuted?: boolean;
+}
+
+const TAG_BEGIN = /<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu;
+
+export const escaped = (text: string): string => text.replace(TAG_BEGIN, "&lt;");
+
+/** Also in the names of fields. Returns the same value if it has no tag. */
+export function escapedJson<T>(value: T): T {
+  if (typeof value === "string") return escaped(value) as T;
+  if (typeof value !== "object" || value === null) return value;
+  const before = Object.entries(value);
+  const after = before.map(([name, field]) => [escaped(name), escapedJson(field)] as const);
+  if (after.every(([name, field], i) => name === before[i]?.[0] && field === before[i]?.[1])) return value;
+  return (Array.isArray(value) ? after.map(([, item]) => item) : Object.fromEntries(after)) as T;
+}
+
+export const note = (text: string): PromptMessage => ({ role: "user", content: `<triad>${escaped(text)}</triad>` });

@@ -1,0 +1,185 @@
+/**
+ * Decides what a model gets of a conversation. Pure: a worker calls it for a request, and a coordinator to show that request later.
+ *
+ * - M1: An event always gives one reader the same messages. So the prompt only grows between two summaries, and the provider's cache serves it.
+ * - M2: The agent and the model that made a round get it back unchanged. All others get it without what only that provider can read.
+ * - M3: Nobody but Triad can write the tag of a note.
+ */
+import { CLUSTER_VOICE, type SaidEvent } from "./event-messages.ts";
+import { withFileLines } from "./file-lines.ts";
+import { type ConversationMessage, partsIn, type TriadPart, textIn } from "./message.ts";
+import { escaped, note, type PromptMessage } from "./notes.ts";
+import { foreignForm, ownForm } from "./round-forms.ts";
+
+/** An event with its messages. */
+export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
+  readonly seq: number;
+  readonly task: string;
+  readonly step: number;
+  readonly messages: readonly ConversationMessage[];
+}
+
+export interface Reader {
+  readonly agent: string;
+  readonly model: string | undefined;
+  /** The reader's task, if an agent has called it. */
+  readonly called?: string | undefined;
+  /** By the number of an event that is too long: how many characters of each text are shown. */
+  readonly cuts?: Readonly<Record<number, number>> | undefined;
+}
+
+/** What a reader gets of one event. */
+export interface Piece {
+  readonly seq: number;
+  readonly messages: readonly PromptMessage[];
+}
+
+const GOES_ON = note("The work on an earlier message goes on.");
+
+/** @param entries oldest first, from the first one that the newest summary does not cover */
+export function piecesOf(all: readonly SaidEntry[], reader: Reader): readonly Piece[] {
+  const refused = new Set(all.flatMap((entry) => (endOf(entry) === "refused" ? [entry.task] : [])));
+  const entries = all.filter((entry) => !refused.has(entry.task) && summaryOf(entry) === undefined);
+  const whole = {
+    isShared: isShared(all),
+    reasons: /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
+  };
+  const pieces = entries.flatMap((entry, i) => {
+    const messages = shownOf(entry, entries[i - 1], entries[i + 1], reader, whole);
+    return messages.length === 0 ? [] : [{ seq: entry.seq, messages }];
+  });
+  // A retried task comes after the answer to a later message. Providers refuse a history that ends with an answer, or continue it.
+  const last = entries.at(-1);
+  return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [GOES_ON] }] : pieces;
+}
+
+const lastPart = ({ messages }: SaidEntry): ConversationMessage["parts"][number] | undefined => messages.at(-1)?.parts.at(-1);
+
+function endOf(entry: SaidEntry | undefined): Extract<TriadPart, { type: "ended" }>["how"] | undefined {
+  const part = entry && lastPart(entry);
+  return part?.type === "ended" ? part.how : undefined;
+}
+
+export function summaryOf(entry: SaidEntry): Extract<TriadPart, { type: "summary" }> | undefined {
+  const part = lastPart(entry);
+  return part?.type === "summary" ? part : undefined;
+}
+
+/** Whether several users have written. */
+export function isShared(entries: readonly SaidEntry[]): boolean {
+  const users = new Set<string>();
+  for (const entry of entries) {
+    const user = entry.messages[0]?.user;
+    if (summaryOf(entry)?.isShared === true || (user !== undefined && users.add(user).size > 1)) return true;
+  }
+  return false;
+}
+
+/** DeepSeek and others send their reasoning as a plain text, and then want that field in every earlier answer. */
+function reasonsInText({ messages: [said] }: SaidEntry, { model }: Reader): boolean {
+  return (
+    said?.model !== undefined &&
+    said.model === model &&
+    said.parts.some((part) => part.type === "reasoning" && part.providerOptions === undefined)
+  );
+}
+
+const isOwn = ({ type, by, messages }: SaidEntry, { agent, model }: Reader): boolean =>
+  type === "round" && by === agent && model !== undefined && messages[0]?.model === model;
+
+const isSameStep = (round: SaidEntry | undefined, output: SaidEntry | undefined): boolean =>
+  round?.type === "round" && output?.type === "step" && round.task === output.task && round.step === output.step;
+
+/** M1: each form of an event is made once. So its digest and its size can be cached too. */
+const forms = new WeakMap<SaidEntry, { readonly key: string; readonly messages: readonly PromptMessage[] }>();
+
+function shownOf(
+  entry: SaidEntry,
+  before: SaidEntry | undefined,
+  next: SaidEntry | undefined,
+  reader: Reader,
+  whole: { readonly isShared: boolean; readonly reasons: boolean },
+): readonly PromptMessage[] {
+  const lengthMax = reader.cuts?.[entry.seq];
+  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${isSameStep(entry, next)} ${endOf(next)}`;
+  const known = forms.get(entry);
+  if (known?.key === key) return known.messages;
+  const cut = (text: string): string => within(text, lengthMax);
+  let messages =
+    entry.type === "round" ? ofRound(entry, before, next, reader, cut) : ofOthers(entry, before, next, reader, whole.isShared, cut);
+  // An answer without a round is a plain text of its agent's only model.
+  const isPlain = entry.type === "step" && entry.by === reader.agent && before !== undefined && !isSameStep(before, entry);
+  if (whole.reasons && !isOwn(entry, reader) && !isPlain) messages = messages.map(withEmptyReasoning);
+  if (messages.length > 0 && before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE) messages = [GOES_ON, ...messages];
+  forms.set(entry, { key, messages });
+  return messages;
+}
+
+export function within(text: string, lengthMax: number = Number.POSITIVE_INFINITY): string {
+  return text.length <= lengthMax
+    ? text
+    : `${text.slice(0, lengthMax).toWellFormed()}… [${text.length - lengthMax} more characters are not shown]`;
+}
+
+const withEmptyReasoning = (message: PromptMessage): PromptMessage =>
+  message.role === "assistant" ? { ...message, providerOptions: { openaiCompatible: { reasoning_content: "" } } } : message;
+
+type Cut = (text: string) => string;
+
+/** M2 */
+function ofRound(
+  entry: SaidEntry,
+  before: SaidEntry | undefined,
+  next: SaidEntry | undefined,
+  reader: Reader,
+  cut: Cut,
+): readonly PromptMessage[] {
+  const { seq, messages } = entry;
+  if (isOwn(entry, reader)) return ownForm(messages);
+  const last = lastPart(entry);
+  const isAnswer = isSameStep(entry, next) && last?.type !== "handoff";
+  const open = partsIn(before?.messages ?? [], "tool-call").filter(({ providerExecuted }) => providerExecuted === true);
+  const shown = foreignForm(messages, { seq, hasWords: last?.type !== "again" && !isAnswer, open, cut });
+  // A model does not know its agent's name.
+  if (last?.type === "handoff" && last.to === reader.agent)
+    return [...shown, note(`You are ${reader.agent}. Go on with the user's message above.`)];
+  // Another model's turn was paused. A history must not end with an answer.
+  return shown.at(-1)?.role === "assistant" && !isAnswer ? [...shown, note("Go on.")] : shown;
+}
+
+function ofOthers(
+  entry: SaidEntry,
+  before: SaidEntry | undefined,
+  next: SaidEntry | undefined,
+  reader: Reader,
+  hasSpeakers: boolean,
+  cut: Cut,
+): readonly PromptMessage[] {
+  const { seq, type, by, step, task, messages } = entry;
+  if (type === "ended" || by === CLUSTER_VOICE) {
+    const notes = messages
+      .flatMap(({ parts }) => parts)
+      .flatMap((part) => (part.type === "note" ? [cut(part.text)] : part.type === "ended" ? endNote(part) : []));
+    const stopped = messages.some(({ isStopped }) => isStopped) ? ["The answer above was stopped at this point."] : [];
+    return [...foreignForm(messages, { seq, hasWords: true, open: [], cut }), ...[...stopped, ...notes].map(note)];
+  }
+  const [message] = messages;
+  if (message === undefined) return [];
+  const text = cut(textIn(messages));
+  if (message.role === "user") {
+    const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
+    const said: PromptMessage = { role: "user", content: withFileLines(escaped(text), files) };
+    if (type === "opened" && task === reader.called) return [note("Another agent gives you the next message, and gets your answer."), said];
+    const speaker = message.user === undefined ? "a user without a name" : JSON.stringify(message.user);
+    return hasSpeakers ? [note(`The next message is from ${speaker}.`), said] : [said];
+  }
+  const isAnswer = type === "step" && endOf(next) === "completed";
+  if (isAnswer && before !== undefined && isSameStep(before, entry) && isOwn(before, reader)) return [];
+  // An answer to the user, a question in the chat, or an answer in the history that a chat client has sent.
+  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant"))) return [{ role: "assistant", content: escaped(text) }];
+  return [note(`${by} said: ${JSON.stringify(text)}`)];
+}
+
+/** After an interruption, the newer message speaks for itself. */
+const endNote = ({ how, text }: Extract<TriadPart, { type: "ended" }>): readonly string[] =>
+  how === "early" ? [`The work on a message above ended early (${text}).`] : [];

@@ -1,0 +1,114 @@
+/** The two forms in which a model gets the messages of a round: as its own, or as those of somebody else. A call is a call in both, because models imitate what they see. */
+import type { Json } from "../json.ts";
+import { withFileLines } from "./file-lines.ts";
+import { type CallPart, type ConversationMessage, type MessagePart, partsIn, type ResultPart, type ToolOutput } from "./message.ts";
+import { escaped, escapedJson, note, type PromptMessage, type PromptPart } from "./notes.ts";
+
+/** Sources are for people, and a part of a later version may mean anything. */
+const SENT: ReadonlySet<string> = new Set(["text", "reasoning", "file", "reasoning-file", "custom", "tool-call", "tool-result"]);
+
+/** All parts, with their provider data. Only the tag of a note is escaped. */
+export function ownForm(messages: readonly ConversationMessage[]): readonly PromptMessage[] {
+  const calls = partsIn(messages, "tool-call");
+  return messages.flatMap(({ role, parts }): readonly PromptMessage[] => {
+    if (role === "triad") return partsIn([{ parts }], "again").map(({ text }) => ({ role: "user", content: escaped(text) }));
+    const content = parts.filter(({ type }) => SENT.has(type)).map((part) => ownPart(part, role === "tool" ? calls : []));
+    return content.length === 0 ? [] : [{ role: role === "tool" ? role : "assistant", content }];
+  });
+}
+
+function ownPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
+  if (part.type === "text") return { ...part, text: escaped(part.text) } as PromptPart;
+  if (part.type === "tool-call") {
+    const { used: _, ...call } = part;
+    return call;
+  }
+  if (part.type !== "tool-result") return part;
+  const { isConverted: _, ...result } = part;
+  // A provider may need to know who made the call.
+  const { providerOptions } = calls.find(({ toolCallId }) => toolCallId === part.toolCallId) ?? {};
+  return { ...result, output: escapedJson(part.output), ...(providerOptions && { providerOptions }) } as PromptPart;
+}
+
+export interface Foreign {
+  /** The number of the round's event. */
+  readonly seq: number;
+  /** False if the round's words are not to be shown, or follow in an event of their own. */
+  readonly hasWords: boolean;
+  /** The calls of a provider's tools whose results begin this round. */
+  readonly open: readonly CallPart[];
+  cut(text: string): string;
+}
+
+/** Texts, files, and calls with their results. A tool that a provider ran becomes an ordinary one. */
+export function foreignForm(messages: readonly ConversationMessage[], { seq, hasWords, open, cut }: Foreign): readonly PromptMessage[] {
+  const calls = [...partsIn(messages, "tool-call"), ...open];
+  const shown: PromptMessage[] = [];
+  let said: PromptPart[] = [];
+  let count = 0;
+  const answered = (results: readonly ResultPart[], isOfProvider: boolean): void => {
+    const told = results.flatMap(({ toolCallId: id, output }) => {
+      const call = calls.find(({ toolCallId }) => toolCallId === id);
+      if (call === undefined) return [];
+      const about = { toolCallId: portableId(seq, count++), toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool" };
+      said.push({ type: "tool-call", ...about, input: inputWithin(escapedJson(call.input), cut) } as PromptPart);
+      return [{ type: "tool-result", ...about, output: outputWithin(escapedJson(isOfProvider ? readable(output) : output), cut) }];
+    });
+    if (said.length > 0) shown.push({ role: "assistant", content: said });
+    if (told.length > 0) shown.push({ role: "tool", content: told });
+    said = [];
+  };
+  for (const { role, parts } of messages) {
+    if (role === "tool") answered(partsIn([{ parts }], "tool-result"), false);
+    for (const part of role === "assistant" ? parts : []) {
+      if (part.type === "tool-result") answered([part], true);
+      else if (part.type === "text" && hasWords && part.text.trim() !== "" && !isCompaction(part.providerOptions))
+        said.push({ type: "text", text: escaped(cut(part.text)) } as PromptPart);
+    }
+  }
+  answered([], false);
+  // Most providers take files only from a user.
+  const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
+  if (files.length > 0)
+    shown.push({ role: "user", content: withFileLines(note("The assistant has made these files.").content as string, files) });
+  return shown;
+}
+
+/** Claude's own summary of a history is a text, but no part of its answer. */
+export const isCompaction = (data: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined): boolean =>
+  data?.["anthropic"]?.["type"] === "compaction";
+
+/** Nine letters and digits, and unique in the conversation. No other form is taken by all providers. */
+const portableId = (seq: number, n: number): string => `c${seq.toString(36).padStart(5, "0")}${n.toString(36).padStart(3, "0")}`;
+
+/** Arguments must be an object. */
+function inputWithin(input: Json, cut: Foreign["cut"]): Json {
+  const whole = JSON.stringify(input);
+  const text = cut(whole);
+  if (text !== whole) return { beginning: text };
+  return typeof input === "object" && input !== null && !Array.isArray(input) ? input : { input };
+}
+
+function outputWithin({ type, value = null }: ToolOutput, cut: Foreign["cut"]): ToolOutput {
+  if (type === "content" && Array.isArray(value)) {
+    const parts = (value as readonly Readonly<Record<string, Json>>[]).filter((part) => part["type"] !== "custom");
+    return {
+      type,
+      value: parts.map(({ providerOptions: _, ...part }) =>
+        typeof part["text"] === "string" ? { ...part, text: cut(part["text"]) } : part,
+      ),
+    };
+  }
+  const whole = typeof value === "string" ? value : JSON.stringify(value);
+  const text = cut(whole);
+  return text === whole && /^(error-)?(text|json)$/.test(type)
+    ? { type, value }
+    : { type: type.startsWith("error") ? "error-text" : "text", value: text };
+}
+
+/** Without the fields that only the provider can read. */
+function readable(output: ToolOutput): ToolOutput {
+  return JSON.parse(
+    JSON.stringify(output, (name, field: unknown) => (/^encrypted|signature$/i.test(name) ? undefined : field)),
+  ) as ToolOutput;
+}

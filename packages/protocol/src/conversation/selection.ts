@@ -1,0 +1,79 @@
+/** Joins the pieces of a history to the messages of one request. A worker selects what fits, and records that selection. So the request can be shown later. */
+import { note, type PromptMessage } from "./notes.ts";
+import { type Piece, type Reader, within } from "./prompt.ts";
+
+/** What a request has of a conversation. */
+export interface Selection extends Reader {
+  /** The first and the last event of the history. */
+  readonly from: number;
+  readonly to: number;
+  /** Earlier events are missing, and no summary covers them. */
+  readonly isCut?: true | undefined;
+  /** Set if the model is asked for a summary: the first event that it does not cover. */
+  readonly summaryUpTo?: number | undefined;
+}
+
+const NOT_SHOWN = "Earlier messages are not shown.";
+export const SUM_UP: string =
+  "Sum up the conversation above for yourself, because you will no longer see it: what the user wants, what was done and found, " +
+  "with all names, numbers and ids that may be needed again, and what is left to do. Write only the summary.";
+
+/** The notes before the events. @param known what is remembered about the user, in words */
+export function openingOf(
+  known: string | undefined,
+  summary: { readonly seq: number; readonly text: string } | undefined,
+  { cuts, isCut }: Pick<Selection, "cuts" | "isCut">,
+): readonly string[] {
+  return [known, summary && within(summary.text, cuts?.[summary.seq]), isCut && NOT_SHOWN].filter((text) => text !== undefined);
+}
+
+/** A summary's request is the beginning of the last one, so the provider has cached it. */
+export function promptOf(
+  opening: readonly string[],
+  pieces: readonly Piece[],
+  { summaryUpTo }: Pick<Selection, "summaryUpTo">,
+): PromptMessage[] {
+  const shown = summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), { messages: [note(SUM_UP)] }];
+  return joined(withWholeCalls([...opening.map(note), ...shown.flatMap(({ messages }) => messages)]));
+}
+
+/** Some providers refuse two user messages in a row, or a history that the user does not begin. */
+function joined(messages: readonly PromptMessage[]): PromptMessage[] {
+  const all: PromptMessage[] = [];
+  for (const message of messages) {
+    const last = all.at(-1);
+    if (last === undefined && message.role !== "user") all.push(note(NOT_SHOWN));
+    if (last?.role === "user" && message.role === "user")
+      all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
+    else all.push(message);
+  }
+  return all;
+}
+
+/**
+ * A call of a provider's tool may lack its result only while its turn goes on, and a result needs its call. Steering, a cancellation or a summary may come between
+ * the two.
+ */
+function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
+  const open = new Map<string | undefined, object>();
+  const unmatched = new Set<object>();
+  for (const { role, content } of messages) {
+    const parts = typeof content === "string" || role === "tool" ? [] : content;
+    // Only the results of the agent's own tools, and the model's own next answer, keep a turn open.
+    if (typeof content === "string") {
+      for (const call of open.values()) unmatched.add(call);
+      open.clear();
+    }
+    for (const part of parts) {
+      if (part.type === "tool-call" && part.providerExecuted === true) open.set(part.toolCallId, part);
+      else if (part.type === "tool-result" && !open.delete(part.toolCallId)) unmatched.add(part);
+    }
+  }
+  if (unmatched.size === 0) return messages;
+  return messages.flatMap((message) => {
+    if (typeof message.content === "string" || !message.content.some((part) => unmatched.has(part))) return [message];
+    // Reasoning may be bound to the parts beside it.
+    const content = message.content.filter((part) => !unmatched.has(part) && !(part.type === "reasoning" && "providerOptions" in part));
+    return content.length === 0 ? [] : [{ ...message, content } as PromptMessage];
+  });
+}
