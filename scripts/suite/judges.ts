@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { freePorts, TestCluster } from "@triad/testkit";
 import { assert, Checks } from "./checks.ts";
 import { BROWSER, findProgram } from "./debian-package.ts";
-import { type Counts, type Part, runCommand, withScratch } from "./part.ts";
+import { type Counts, type Part, passOrFail, runCommand, withScratch } from "./part.ts";
 
 const PROTOCOLS = ["openai", "ai-sdk", "mcp", "a2a", "webhooks"];
 const TOKEN = "judges";
@@ -20,6 +20,16 @@ export const judges: Part = {
   onRequest: true,
   leftOut: (root) => (existsSync(judgesFolder(root)) ? undefined : "no ../shared/judges beside this checkout"),
   run: (root) => withScratch((folder) => judgeAll(root, folder)),
+};
+
+const recordedAnswers = (root: string): string => join(judgesFolder(root), "providers", "run.sh");
+
+export const providers: Part = {
+  name: "providers",
+  does: "only if named: replays the recorded answers of real providers in ../shared/judges/providers, and compares each request with that of the bare AI SDK",
+  onRequest: true,
+  leftOut: (root) => (existsSync(recordedAnswers(root)) ? undefined : "no ../shared/judges/providers beside this checkout"),
+  run: async (root) => passOrFail("sh", [recordedAnswers(root)], root, { PORT: String(await freePorts(2)) }),
 };
 
 async function judgeAll(root: string, folder: string): Promise<Counts> {

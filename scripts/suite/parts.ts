@@ -7,7 +7,7 @@ import { adoption } from "./adoption.ts";
 import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { frameworks } from "./frameworks.ts";
-import { judges } from "./judges.ts";
+import { judges, providers } from "./judges.ts";
 import { mcpConformance } from "./mcp-conformance.ts";
 import { openWebUi } from "./open-webui.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
@@ -167,6 +167,7 @@ export const PARTS: readonly Part[] = [
   released,
   bucket,
   judges,
+  providers,
   frameworks,
   chatExample,
   openWebUi,
