@@ -59,16 +59,16 @@ describe("rounds and refusals", () => {
     const told = await house.owner.submit({ input: "tell" });
     let seen = "";
     for await (const event of told.events()) {
-      if (event.type === "delta") seen += event.text;
+      if (event.event === "delta") seen += event.data.text;
       if (seen === "Once upon a time") break;
     }
-    const { conversation } = await told.cancel();
+    const { conversation } = await house.owner.cancel(told.id);
     const { output } = await (await house.owner.submit({ input: "repeat", conversation })).ended();
     expect(JSON.parse(output ?? "")).toEqual([{ type: "text", text: seen }]);
   });
 
   it("show their requests", async () => {
-    const { effects } = await house.owner.step(typed.task, 2);
+    const { effects = [] } = await house.owner.step(typed.task, 2);
     expect(effects[0]?.request).toMatchObject({
       instructions: expect.stringContaining("You are typist."),
       tools: [{ name: "findTrip", description: "Finds a trip." }],
