@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bm25Scores } from "../packages/agent-worker/src/core/index.ts";
 import { relevanceOf } from "../packages/agent-worker/src/core/view/relevance.ts";
-import { recallScores } from "../packages/agent-worker/src/services/steps/recall-rank.ts";
-import { builtInMeaning } from "../packages/agent-worker/src/services/steps/text-meaning.ts";
+import { recallScores } from "../packages/agent-worker/src/steps/recall-rank.ts";
+import { builtInMeaning } from "../packages/agent-worker/src/steps/text-meaning.ts";
 import { mean } from "./shared/statistics.ts";
 
 interface Dialogue {

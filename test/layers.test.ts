@@ -24,7 +24,7 @@ function upward(file: string, source: string, order: readonly string[]): readonl
 
 describe.each([
   { heading: "Folders of a coordinator", folder: "packages/coordinator/src", glob: "*/**/*.ts" }, // the files directly in src/ serve all folders
-  { heading: "Layers of a worker", folder: "packages/agent-worker/src/services" },
+  { heading: "Folders of a worker", folder: "packages/agent-worker/src", glob: "*/**/*.ts" },
   { heading: "Measurements", folder: "bench", glob: "*/**/*.ts" }, // the files directly in bench/ may import from any folder
   { heading: "Folders", folder: "research", page: "research/README.md" },
 ])("the layers of $folder", ({ heading, folder, glob = "**/*.ts", page = "docs/internals/README.md" }) => {

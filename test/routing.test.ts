@@ -3,7 +3,7 @@
 import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
-import { teamWarnings } from "../packages/agent-worker/src/team-warnings.ts";
+import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
 
 const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({

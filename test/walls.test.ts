@@ -25,7 +25,7 @@ interface LintCase extends Case {
 }
 
 const PURE = "packages/coordinator/src/rules";
-const SERVICES = "packages/agent-worker/src/services";
+const STEPS = "packages/agent-worker/src/steps";
 const imports = "lint/style/noRestrictedImports";
 const globals = "lint/style/noRestrictedGlobals";
 const cycles = "lint/suspicious/noImportCycles";
@@ -121,19 +121,19 @@ const lintCases: readonly LintCase[] = [
   inPure("apply uses no power", "transcript/power", "plugin", "export const square = (of: number): number => of ** 2;"),
   {
     wall: "a service imports no adapter",
-    file: `${SERVICES}/service-adapter.ts`,
+    file: `${STEPS}/service-adapter.ts`,
     source: 'import { disk } from "../adapters/disk.ts";\nexport const wired = disk;',
     refusedBy: imports,
   },
   {
     wall: "a service imports no adapter, not by type",
-    file: "packages/agent-worker/src/services/pool/service-adapter-type.ts",
+    file: "packages/agent-worker/src/effects/guesses/service-adapter-type.ts",
     source: 'import type { Disk } from "../../adapters/disk.ts";\nexport type Wired = Disk;',
     refusedBy: imports,
   },
   {
     wall: "only composition roots import adapters",
-    file: "packages/agent-worker/src/define.ts",
+    file: "packages/agent-worker/src/index.ts",
     source: 'export { disk } from "./adapters/disk.ts";',
     refusedBy: imports,
   },
@@ -258,14 +258,14 @@ const allowed: readonly Case[] = [
     wall: "an adapter uses Node, a port and an adapter",
     file: "packages/agent-worker/src/adapters/disk.ts",
     source:
-      'import { readFileSync } from "node:fs";\nimport { port } from "../services/ports.ts";\nimport { sector } from "./store/sector.ts";\n\nexport const disk = (): unknown => [readFileSync, port, sector];',
+      'import { readFileSync } from "node:fs";\nimport { port } from "../ports.ts";\nimport { sector } from "./store/sector.ts";\n\nexport const disk = (): unknown => [readFileSync, port, sector];',
   },
   { wall: "adapters may have subfolders", file: "packages/coordinator/src/log/disk/sector.ts", source: "export const sector = 512;" },
   {
     wall: "a composition root wires adapters",
     file: "packages/agent-worker/src/worker.ts",
     source:
-      'import { disk } from "./adapters/disk.ts";\nimport { later } from "./services/ports.ts";\n\nexport const node = (): unknown => [disk, later];',
+      'import { disk } from "./adapters/disk.ts";\nimport { later } from "./ports.ts";\n\nexport const node = (): unknown => [disk, later];',
   },
   {
     wall: "a test imports the test kit",

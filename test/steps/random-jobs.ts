@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { defineTeam, defineTool, type TeamDefinition, type Tool } from "../../packages/agent-worker/src/index.ts";
-import type { ModelAnswer, ModelRequest, ToolCall } from "../../packages/agent-worker/src/services/model.ts";
+import type { ModelAnswer, ModelRequest, ToolCall } from "../../packages/agent-worker/src/model.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 

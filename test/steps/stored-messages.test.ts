@@ -12,7 +12,8 @@ import type { EffectRecord } from "../../packages/coordinator/src/rules/state/re
 import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
 
 const MODEL = "openai:any";
-const stored = (chat: TestConversation): string => JSON.stringify([...(clusterOf(chat).leader.state as Transaction).writes()].filter(([, record]) => record !== undefined));
+const stored = (chat: TestConversation): string =>
+  JSON.stringify([...(clusterOf(chat).leader.state as Transaction).writes()].filter(([, record]) => record !== undefined));
 
 function effectsOf(chat: TestConversation, task: string): readonly EffectRecord[] {
   const { leader } = clusterOf(chat);

@@ -17,17 +17,17 @@ import { PROCESS_CLOCK } from "./adapters/process-clock.ts";
 import { threadsByDefault } from "./adapters/threads/memory-share.ts";
 import { type LoadedTeam, PiscinaThreads } from "./adapters/threads/piscina-threads.ts";
 import type { TeamCode } from "./adapters/threads/team-code.ts";
-import { NatsBodyUploader } from "./services/cluster/body-uploader.ts";
-import { CoordinatorDirectory, discoverCluster } from "./services/cluster/coordinator-directory.ts";
-import { LeaderLink } from "./services/cluster/leader-link.ts";
-import { transcriptSource } from "./services/cluster/transcript-source.ts";
-import { ModelQueue } from "./services/models/model-queue.ts";
-import { AgentPool } from "./services/pool/agent-pool.ts";
-import { FullAgents } from "./services/pool/full-agents.ts";
-import { stepSettler } from "./services/pool/step-settler.ts";
-import { WorkerSession } from "./services/pool/worker-session.ts";
-import type { CallEnd, EffectCommand, EffectRecorder, ModelTurns, StepSink, ThreadEvents, TranscriptReader } from "./services/ports.ts";
-import { teamWarnings } from "./team-warnings.ts";
+import { teamWarnings } from "./authoring/team-warnings.ts";
+import { NatsBodyUploader } from "./cluster/body-uploader.ts";
+import { CoordinatorDirectory, discoverCluster } from "./cluster/coordinator-directory.ts";
+import { LeaderLink } from "./cluster/leader-link.ts";
+import { transcriptSource } from "./cluster/transcript-source.ts";
+import { ModelQueue } from "./models/model-queue.ts";
+import { AgentPool } from "./pool/agent-pool.ts";
+import { FullAgents } from "./pool/full-agents.ts";
+import { stepSettler } from "./pool/step-settler.ts";
+import { WorkerSession } from "./pool/worker-session.ts";
+import type { CallEnd, EffectCommand, EffectRecorder, ModelTurns, StepSink, ThreadEvents, TranscriptReader } from "./ports.ts";
 
 export interface WorkerOptions {
   /** Address of the nats-server. */

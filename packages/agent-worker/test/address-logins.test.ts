@@ -5,9 +5,9 @@ import { inspect } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { mcpLink } from "../src/adapters/mcp/mcp-tools.ts";
 import { createModel } from "../src/adapters/models/create-model.ts";
+import { manifestOf } from "../src/authoring/manifest.ts";
+import { labelOf } from "../src/authoring/model-label.ts";
 import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
-import { manifestOf } from "../src/manifest.ts";
-import { labelOf } from "../src/services/model.ts";
 import { answerOf } from "./support/models.ts";
 
 const sent = new Set<string | undefined>();

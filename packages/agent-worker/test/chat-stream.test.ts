@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 import { objectModel } from "../src/adapters/models/ai-sdk-model.ts";
 import { mendedStream } from "../src/adapters/models/chat-stream.ts";
-import type { ModelAnswer } from "../src/services/model.ts";
+import type { ModelAnswer } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 
 const request = { prompt: "Hi", key: "k", tools: [{ name: "note", description: "", inputSchema: z.object({ text: z.string() }) }] };

@@ -1,9 +1,9 @@
 /** defineTeam: all mistakes are reported together and by name. Also defaults, the manifest, its digest, and prototypes. */
 import { embedText, limits, ROUTING_DIM, TriadError } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
+import { partsOf } from "../src/authoring/manifest-parts.ts";
+import { choosePrototypes } from "../src/authoring/prototypes.ts";
 import { type AgentConfig, defineAgent, defineTeam, digestOf, manifestOf, type TeamConfig } from "../src/index.ts";
-import { partsOf } from "../src/manifest-parts.ts";
-import { choosePrototypes } from "../src/prototypes.ts";
 
 const agent = (more: Partial<AgentConfig> = {}): AgentConfig =>
   defineAgent({

@@ -10,7 +10,7 @@ import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../src/services/model.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 
 interface Reply {

@@ -2,8 +2,8 @@
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 import { expect, test } from "vitest";
 import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
-import { UnrecordedTools } from "../src/services/calls/unrecorded-tools.ts";
 import { runStep, type StepRun } from "../src/testing.ts";
+import { UnrecordedTools } from "../src/tools/unrecorded-tools.ts";
 
 type Work = (amount: number, context: { readonly key?: string }) => unknown;
 const MASTRA = { [Symbol.for("mastra.core.tool.Tool")]: true, id: "pay" };

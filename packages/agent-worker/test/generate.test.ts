@@ -3,7 +3,7 @@ import { tool } from "ai";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { type AgentConfig, defineAgent, defineTeam, type GenerateOptions, type TeamDefinition, type Turn } from "../src/index.ts";
-import type { ModelRequest } from "../src/services/model.ts";
+import type { ModelRequest } from "../src/model.ts";
 import { runStep, type StepGiven, type StepRun } from "../src/testing.ts";
 
 type Options = Parameters<Turn["generate"]>[0];

@@ -6,7 +6,7 @@ import { jsonSchema } from "ai";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
-import type { Model } from "../src/services/model.ts";
+import type { Model } from "../src/model.ts";
 import { type FakeLlamaLog, writeFakeProject } from "./fixtures/fake-llama.ts";
 import { answerOf } from "./support/models.ts";
 

@@ -1,8 +1,8 @@
 /** What a step finds by meaning, with the built-in vectors, and the tools that its agent declares. */
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { chosenIn } from "../src/authoring/routing/choice-prompt.ts";
 import { type AgentConfig, defineTeam } from "../src/index.ts";
-import { chosenIn } from "../src/services/routing/choice-prompt.ts";
 import { runStep } from "../src/testing.ts";
 
 const teamOf = (step: AgentConfig["step"], more: Partial<AgentConfig> = {}) =>

@@ -2,7 +2,7 @@
 import { TriadError } from "@triad/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineAgent, defineTeam } from "../src/index.ts";
-import { type OverloadPorts, waitOutOverload } from "../src/services/models/overload-wait.ts";
+import { type OverloadPorts, waitOutOverload } from "../src/models/overload-wait.ts";
 import { runStep, type ScriptedModel } from "../src/testing.ts";
 
 const refused = (details: object): TriadError =>

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import { retryAfterOf } from "../src/adapters/models/sdk-error.ts";
-import type { Model } from "../src/services/model.ts";
+import type { Model } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 import { freePort } from "./support/nats-server.ts";
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 import { filesBesideResults } from "../src/adapters/models/files-beside-results.ts";
 import { defineAgent, defineTeam, defineTool, type GenerateOptions, type Turn } from "../src/index.ts";
-import type { ModelRequest } from "../src/services/model.ts";
+import type { ModelRequest } from "../src/model.ts";
 import { runStep } from "../src/testing.ts";
 
 const picture = "A1b2".repeat(50_000);

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { LAZY_SDK } from "../src/adapters/lazy-sdk.ts";
 import { type AnyTool, defineAgent, defineTeam, defineTool, type TeamDefinition, type Turn } from "../src/index.ts";
-import type { RemoteTask } from "../src/services/ports.ts";
+import type { RemoteTask } from "../src/ports.ts";
 import { replayTask, type TestConversation, testConversation } from "../src/testing.ts";
 import { call, clusterOf, EXACT, MODEL, recorded } from "./support/replays.ts";
 

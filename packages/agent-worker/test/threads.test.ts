@@ -7,7 +7,7 @@ import { limits, type TranscriptEvent } from "@triad/protocol";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ThreadError } from "../src/adapters/threads/frames.ts";
 import { PiscinaThreads } from "../src/adapters/threads/piscina-threads.ts";
-import type { StepOutcome } from "../src/services/ports.ts";
+import type { StepOutcome } from "../src/ports.ts";
 import { chainOf, itemOf, until } from "./support/make.ts";
 import { MemoryJournal } from "./support/memory-journal.ts";
 

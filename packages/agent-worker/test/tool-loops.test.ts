@@ -2,12 +2,12 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../src/index.ts";
-import type { ModelRequest } from "../src/services/model.ts";
-import { messagesOf } from "../src/services/models/round-messages.ts";
-import { SdkPrompts } from "../src/services/models/sdk-prompt.ts";
-import { FILE_TOKENS } from "../src/services/models/told-output.ts";
-import type { StepOutcome } from "../src/services/ports.ts";
-import { StepRunner } from "../src/services/steps/step-runner.ts";
+import type { ModelRequest } from "../src/model.ts";
+import { messagesOf } from "../src/models/round-messages.ts";
+import { SdkPrompts } from "../src/models/sdk-prompt.ts";
+import { FILE_TOKENS } from "../src/models/told-output.ts";
+import type { StepOutcome } from "../src/ports.ts";
+import { StepRunner } from "../src/steps/step-runner.ts";
 import { ManualClock } from "./support/manual-clock.ts";
 import { StepStarts } from "./support/step-starts.ts";
 import { answerOf, FORMS, fileOf, type Loop, roundIn, stepOf, ToolLoop } from "./support/tool-loop.ts";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createModel } from "../../../packages/agent-worker/src/adapters/models/create-model.ts";
-import type { Model } from "../../../packages/agent-worker/src/services/model.ts";
-import { TeamVectors } from "../../../packages/agent-worker/src/services/models/team-vectors.ts";
+import type { Model } from "../../../packages/agent-worker/src/model.ts";
+import { TeamVectors } from "../../../packages/agent-worker/src/models/team-vectors.ts";
 import { UsageError } from "../../shared/usage-error.ts";
 import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions } from "../harness/experiment.ts";
 import { type Arm, byChance, byLetters, byMeaning, byStaying, byTriage, Chooser } from "./arms.ts";

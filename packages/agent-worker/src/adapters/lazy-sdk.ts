@@ -1,5 +1,5 @@
 /** What steps use of other protocols and libraries. Each is loaded when a step first needs it. */
-import type { SdkPorts } from "../services/ports.ts";
+import type { SdkPorts } from "../ports.ts";
 
 /** Kept, because each `import()` asks the loader, and a model is asked in every round. */
 let asking: typeof import("./models/ask-sdk.ts") | undefined;

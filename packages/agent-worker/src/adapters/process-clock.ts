@@ -1,5 +1,5 @@
 /** The real clock. It is monotonic, so that changes of the wall clock do not affect time limits. */
-import type { Clock } from "../services/ports.ts";
+import type { Clock } from "../ports.ts";
 
 export const PROCESS_CLOCK: Clock = {
   monotonicMs: () => performance.now(),

@@ -1,7 +1,7 @@
 /** What `triad replay` needs of a worker: a team with its real models, and the replay itself. */
-import type { TeamDefinition } from "../define.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import type { ReplaySetup } from "../replay/allowance.ts";
-import { watchTransientValues } from "../services/effects/guesses/transient-values.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
 import { TeamModels } from "./models/team-models.ts";
 import { loadTeam } from "./threads/load-team.ts";

@@ -5,8 +5,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Console } from "node:console";
 import { Writable } from "node:stream";
-import type { TeamDefinition } from "../define.ts";
-import type { Turn } from "../turn.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import type { Turn } from "../authoring/turn.ts";
 
 type Log = Turn["log"];
 

@@ -5,8 +5,8 @@
  * - A read may take any equal read of its conversation, if no write lies between the two.
  */
 import { type Dispatch, limits, type RecordedCall, type Recording, TOOL_PREFIX, utf8Length } from "@triad/protocol";
+import type { TeamDefinition } from "../authoring/define.ts";
 import { hasSameInput } from "../core/index.ts";
-import type { TeamDefinition } from "../define.ts";
 
 export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & { readonly plainDigest?: string };
 export type Place = Pick<Dispatch, "task" | "step" | "attempt">;

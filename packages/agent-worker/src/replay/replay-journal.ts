@@ -1,12 +1,12 @@
 /** The first wall of a replay. Every effect passes this journal, which answers from the record. Only models and allowed reads are really called. */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
-import { type EffectCall, type JournalPorts, kindOf } from "../services/effects/effect-call.ts";
-import { readInput } from "../services/effects/effect-input.ts";
-import { EffectJournal } from "../services/effects/effect-journal.ts";
-import type { StepBegin } from "../services/effects/guesses/transient-values.ts";
-import { textToValue } from "../services/effects/stored-value.ts";
-import { recordToError } from "../services/effects/thrown-error.ts";
-import type { UndoWork } from "../services/effects/undo-work.ts";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import { type EffectCall, type JournalPorts, kindOf } from "../effects/effect-call.ts";
+import { readInput } from "../effects/effect-input.ts";
+import { EffectJournal } from "../effects/effect-journal.ts";
+import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import { recordToError } from "../effects/thrown-error.ts";
+import type { UndoWork } from "../effects/undo-work.ts";
 import { hasEnded, type Sought, type TaskRecord } from "./record.ts";
 import { unsealed } from "./seal.ts";
 

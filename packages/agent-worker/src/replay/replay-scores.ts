@@ -12,13 +12,13 @@ import {
   sumsOf,
 } from "@triad/protocol";
 import pino from "pino";
-import type { AgentDefinition, TeamDefinition } from "../define.ts";
-import type { ScoreDefinition } from "../definition.ts";
-import { never } from "../services/effects/effect-call.ts";
-import { runScores } from "../services/scores/run-scores.ts";
-import type { Scored, ScoredTask, ScoreTools } from "../services/scores/score-types.ts";
-import { ConversationMemory } from "../services/steps/conversation-memory.ts";
+import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
+import type { ScoreDefinition } from "../authoring/definition.ts";
+import { runScores } from "../authoring/scores/run-scores.ts";
+import type { Scored, ScoredTask, ScoreTools } from "../authoring/scores/score-types.ts";
+import { never } from "../effects/effect-call.ts";
 import { sha256 } from "../sha256.ts";
+import { ConversationMemory } from "../steps/conversation-memory.ts";
 import { startStep } from "../testing/step-start.ts";
 import type { ReplaySetup } from "./allowance.ts";
 import { TaskRecord } from "./record.ts";

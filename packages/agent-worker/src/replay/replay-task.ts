@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { AS_WRITTEN, hasOnlyAsked, type RecordedCall, type Recording, recordingSchema, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { TeamDefinition } from "../define.ts";
-import { textToValue } from "../services/effects/stored-value.ts";
-import type { ScoredCall } from "../services/scores/score-types.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import type { ScoredCall } from "../authoring/scores/score-types.ts";
 import type { ReplaySetup } from "./allowance.ts";
 import { TaskRecord } from "./record.ts";
 import type { ReplayAction, Replayed, ReplaySide, ReplayVerdict } from "./replay-types.ts";

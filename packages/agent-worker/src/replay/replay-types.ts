@@ -1,6 +1,6 @@
 /** What a replay gets and returns. */
 import type { Json, Refusal } from "@triad/protocol";
-import type { Scored, ScoredCall } from "../services/scores/score-types.ts";
+import type { Scored, ScoredCall } from "../authoring/scores/score-types.ts";
 
 export const VERDICTS = ["same", "other words", "other actions", "failed", "unknown", "not replayable"] as const;
 export type ReplayVerdict = (typeof VERDICTS)[number];

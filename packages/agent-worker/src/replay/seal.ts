@@ -9,7 +9,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { Socket } from "node:net";
 import threads from "node:worker_threads";
-import { never } from "../services/effects/effect-call.ts";
+import { never } from "../effects/effect-call.ts";
 import { installClock } from "./past-clock.ts";
 
 interface Seal {

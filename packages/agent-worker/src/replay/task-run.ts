@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { placeHistory, type Question, recordingOf } from "@triad/coordinator/memory";
 import { AS_WRITTEN, type Assignment, CHECK_STEP, type Command, type Dispatch, type RecordedCall, type Recording } from "@triad/protocol";
-import type { TeamDefinition } from "../define.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
 import type { MemoryCluster } from "../testing/memory-cluster.ts";
 import type { ReplayChanges } from "./replay-types.ts";
 import type { Walls } from "./walls.ts";

@@ -1,10 +1,10 @@
 /** Puts steps behind both walls of a replay: the journal, and the seal. */
 import { setTimeout as pause } from "node:timers/promises";
-import type { TeamDefinition } from "../define.ts";
-import { never } from "../services/effects/effect-call.ts";
-import { labelOf } from "../services/model.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { labelOf } from "../authoring/model-label.ts";
+import type { AnyModel } from "../authoring/turn.ts";
+import { never } from "../effects/effect-call.ts";
 import { type ClusterOwner, MemoryCluster, type OwnSurroundings } from "../testing/memory-cluster.ts";
-import type { AnyModel } from "../turn.ts";
 import type { ReplaySetup } from "./allowance.ts";
 import type { TaskRecord } from "./record.ts";
 import { type JournalOwner, ReplayJournal } from "./replay-journal.ts";

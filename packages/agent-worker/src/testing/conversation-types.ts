@@ -1,8 +1,8 @@
 /** Types of `testConversation`: what a test passes in and what it gets back. */
 
 import type { EndStatus, FileView, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
-import type { ModelRequest } from "../services/model.ts";
-import type { Scored } from "../services/scores/score-types.ts";
+import type { Scored } from "../authoring/scores/score-types.ts";
+import type { ModelRequest } from "../model.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
 
 export interface ConversationGiven extends StandIns {

@@ -1,7 +1,7 @@
 /** Turns the options of `runStep` into the place at which its step begins. */
 import type { GivenEvent, GivenStep } from "@triad/coordinator/memory";
 import type { Json } from "@triad/protocol";
-import type { AgentDefinition } from "../define.ts";
+import type { AgentDefinition } from "../authoring/define.ts";
 import type { SaidBefore, StepGiven } from "./step-run.ts";
 
 /** Fixed ids, so that keys are the same in every run. */

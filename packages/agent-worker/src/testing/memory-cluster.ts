@@ -19,13 +19,13 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import pino from "pino";
-import type { TeamDefinition } from "../define.ts";
-import { manifestOf } from "../manifest.ts";
-import { stepSettler } from "../services/pool/step-settler.ts";
-import type { EffectRecorder, StepOutcome, StepSink } from "../services/ports.ts";
-import { commandOfOutcome } from "../services/results/step-command.ts";
-import { ConversationMemory } from "../services/steps/conversation-memory.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { manifestOf } from "../authoring/manifest.ts";
+import { commandOfOutcome } from "../effects/step-command.ts";
+import { stepSettler } from "../pool/step-settler.ts";
+import type { EffectRecorder, StepOutcome, StepSink } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
+import { ConversationMemory } from "../steps/conversation-memory.ts";
 import { type StartSurroundings, type StepStart, startStep } from "./step-start.ts";
 
 /** What a start gets from the owner of the cluster. */

@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url";
 import { type Json, parsedJson, TriadError } from "@triad/protocol";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import type { Asked, Model, ModelAnswer, ModelRequest } from "../services/model.ts";
-import { answeringModel, inOnePiece } from "../services/models/answering-model.ts";
+import type { Asked, Model, ModelAnswer, ModelRequest } from "../model.ts";
+import { answeringModel, inOnePiece } from "../models/answering-model.ts";
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;

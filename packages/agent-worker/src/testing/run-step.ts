@@ -8,11 +8,11 @@
 import { journalAfter, placeStep } from "@triad/coordinator/memory";
 import { type Dispatch, type ErrorCode, type JournalEntry, limits, type NegotiationManifest, releasedText } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
-import type { TeamDefinition } from "../define.ts";
-import { drawnSoFar } from "../services/effects/guesses/randomness.ts";
-import { type StepBegin, watchTransientValues } from "../services/effects/guesses/transient-values.ts";
-import { valueToText } from "../services/effects/stored-value.ts";
-import type { StepOutcome } from "../services/ports.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { valueToText } from "../authoring/results/stored-value.ts";
+import { drawnSoFar } from "../effects/guesses/randomness.ts";
+import { type StepBegin, watchTransientValues } from "../effects/guesses/transient-values.ts";
+import type { StepOutcome } from "../ports.ts";
 import { givenStep } from "./given-transcript.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 import { differenceOf, replayed } from "./second-run.ts";

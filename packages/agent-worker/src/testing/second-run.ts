@@ -4,8 +4,8 @@
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { unsettled } from "../core/index.ts";
-import { type StepBegin, withoutTransient } from "../services/effects/guesses/transient-values.ts";
-import type { EffectRecorder, StepOutcome } from "../services/ports.ts";
+import { type StepBegin, withoutTransient } from "../effects/guesses/transient-values.ts";
+import type { EffectRecorder, StepOutcome } from "../ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 
 const MEND =

@@ -5,8 +5,8 @@
  * - The name of a `turn.effect` is known only once the code reaches it, and a stand-in may be meant for another branch. So it is reported afterwards.
  */
 import { type Json, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import type { TeamDefinition } from "../authoring/define.ts";
 import { isTypo } from "../core/index.ts";
-import type { TeamDefinition } from "../define.ts";
 import type { EffectStandIn, StandIns as Given } from "./step-run.ts";
 
 export const ANY = "*";

@@ -1,7 +1,7 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
-import type { ToolContext } from "../define-tool.ts";
-import type { ModelAnswer, ModelRequest, ToolCall } from "../services/model.ts";
+import type { ToolContext } from "../authoring/define-tool.ts";
+import type { ModelAnswer, ModelRequest, ToolCall } from "../model.ts";
 import type { RecordedAnswers } from "./recorded-answers.ts";
 
 /** A message in the conversation before the step. */

@@ -1,10 +1,10 @@
 /** Runs one start of a step in this thread, with the worker's own runner. */
 import type { Dispatch } from "@triad/protocol";
-import type { TeamDefinition } from "../define.ts";
-import { watchTransientValues } from "../services/effects/guesses/transient-values.ts";
-import type { Clock, StepOutcome } from "../services/ports.ts";
-import { StepRunner } from "../services/steps/step-runner.ts";
-import type { TurnSurroundings } from "../services/steps/turn-surroundings.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { watchTransientValues } from "../effects/guesses/transient-values.ts";
+import type { Clock, StepOutcome } from "../ports.ts";
+import { StepRunner } from "../steps/step-runner.ts";
+import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
 
 type Needed = "memory" | "effects" | "log" | "model" | "sdk";
 export type StartSurroundings = Pick<TurnSurroundings, Needed> & Partial<TurnSurroundings>;

@@ -1,13 +1,13 @@
 /** The models of a test: a script, recorded answers, or the agent's own model object. */
 import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { AnyModel } from "../authoring/turn.ts";
 import { countTokens } from "../core/index.ts";
-import type { AgentDefinition } from "../define.ts";
-import type { CallOptions, Embed, Model, ModelRequest } from "../services/model.ts";
-import { answeringModel, askedIn, inOnePiece, OWN_PROVIDER } from "../services/models/answering-model.ts";
-import type { SdkPorts } from "../services/ports.ts";
+import type { CallOptions, Embed, Model, ModelRequest } from "../model.ts";
+import { answeringModel, askedIn, inOnePiece, OWN_PROVIDER } from "../models/answering-model.ts";
+import type { SdkPorts } from "../ports.ts";
 import { builtInVector } from "../text-vectors.ts";
-import type { AnyModel } from "../turn.ts";
 import { modelOfAnswers, type RecordedAnswers } from "./recorded-answers.ts";
 import type { ModelScript } from "./step-run.ts";
 

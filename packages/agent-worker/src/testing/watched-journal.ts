@@ -1,10 +1,10 @@
 /** The journal of a step in a test. It runs stand-ins in place of the step's own functions, and notes the calls. */
 import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
-import type { ToolContext } from "../define-tool.ts";
-import { questionIn } from "../services/calls/tool-question.ts";
-import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../services/effects/effect-call.ts";
-import { EffectJournal } from "../services/effects/effect-journal.ts";
-import type { UndoWork } from "../services/effects/undo-work.ts";
+import type { ToolContext } from "../authoring/define-tool.ts";
+import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../effects/effect-call.ts";
+import { EffectJournal } from "../effects/effect-journal.ts";
+import type { UndoWork } from "../effects/undo-work.ts";
+import { questionIn } from "../tools/tool-question.ts";
 import { type StandIns, UNDO } from "./stand-ins.ts";
 import type { EffectRun, ToolRun } from "./step-run.ts";
 

@@ -1,8 +1,8 @@
 /** The pool of actors with simulated threads: which dispatches it accepts, what it proposes, and what heartbeats would report. */
 import { type Command, type CommandResult, type DispatchItem, type LiveEvent, limits } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
-import { AgentPool } from "../../src/services/pool/agent-pool.ts";
-import type { EffectCommand, StepOutcome, Threads, WorkerMetrics } from "../../src/services/ports.ts";
+import { AgentPool } from "../../src/pool/agent-pool.ts";
+import type { EffectCommand, StepOutcome, Threads, WorkerMetrics } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 

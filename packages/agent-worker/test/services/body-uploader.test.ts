@@ -3,9 +3,9 @@ import { type ChunkPut, type DiscoverReply, limits, type Message, splitBody, sub
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { bodySource } from "../../src/services/cluster/body-source.ts";
-import { NatsBodyUploader } from "../../src/services/cluster/body-uploader.ts";
-import { CoordinatorDirectory } from "../../src/services/cluster/coordinator-directory.ts";
+import { bodySource } from "../../src/cluster/body-source.ts";
+import { NatsBodyUploader } from "../../src/cluster/body-uploader.ts";
+import { CoordinatorDirectory } from "../../src/cluster/coordinator-directory.ts";
 import { sha256 } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";

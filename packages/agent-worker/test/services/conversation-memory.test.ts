@@ -2,7 +2,7 @@
 import { limits, type StoredBody, type TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
+import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
 import { chainOf, dispatchOf, sha256 } from "../support/make.ts";
 
 const chain = chainOf(Array.from({ length: 300 }, (_, i) => ({ by: i % 2 ? "hotels" : "trains", text: `turn ${i} about topic${i % 30}` })));

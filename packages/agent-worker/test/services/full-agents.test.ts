@@ -1,9 +1,9 @@
 /** The warning about an agent whose places are taken by steps that wait for a model. */
 import { expect, test } from "vitest";
 import { defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
-import { FullAgents } from "../../src/services/pool/full-agents.ts";
-import { type HeldStep, heldStep } from "../../src/services/pool/held-step.ts";
-import type { EffectCommand } from "../../src/services/ports.ts";
+import { FullAgents } from "../../src/pool/full-agents.ts";
+import { type HeldStep, heldStep } from "../../src/pool/held-step.ts";
+import type { EffectCommand } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 
 test.each([

@@ -2,10 +2,10 @@
 import { type BodyRef, type Command, type CommandResult, limits } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import type { BodyUploader } from "../../src/services/cluster/body-uploader.ts";
-import { stepSettler } from "../../src/services/pool/step-settler.ts";
-import type { WorkerMetrics } from "../../src/services/ports.ts";
-import { commandOfOutcome } from "../../src/services/results/step-command.ts";
+import type { BodyUploader } from "../../src/cluster/body-uploader.ts";
+import { commandOfOutcome } from "../../src/effects/step-command.ts";
+import { stepSettler } from "../../src/pool/step-settler.ts";
+import type { WorkerMetrics } from "../../src/ports.ts";
 import { dispatchOf } from "../support/make.ts";
 import { settle } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, constants, createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { mayHaveHappened } from "../../src/services/effects/uncertain-outcome.ts";
+import { mayHaveHappened } from "../../src/effects/uncertain-outcome.ts";
 
 const lost = new Error("Connection terminated unexpectedly");
 

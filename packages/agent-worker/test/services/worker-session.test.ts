@@ -11,11 +11,11 @@ import {
 } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
+import { CoordinatorDirectory } from "../../src/cluster/coordinator-directory.ts";
 import { defineAgent, defineTeam, digestOf, manifestOf } from "../../src/index.ts";
-import { CoordinatorDirectory } from "../../src/services/cluster/coordinator-directory.ts";
-import { AgentPool } from "../../src/services/pool/agent-pool.ts";
-import { type SessionEnd, WorkerSession } from "../../src/services/pool/worker-session.ts";
-import type { WorkerMetrics } from "../../src/services/ports.ts";
+import { AgentPool } from "../../src/pool/agent-pool.ts";
+import { type SessionEnd, WorkerSession } from "../../src/pool/worker-session.ts";
+import type { WorkerMetrics } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";

@@ -1,5 +1,5 @@
 /** A clock that the test advances. Callbacks run in the order of their times. */
-import type { Clock } from "../../src/services/ports.ts";
+import type { Clock } from "../../src/ports.ts";
 
 export class ManualClock implements Clock {
   private now = 0;

@@ -1,6 +1,6 @@
 /** An in-memory bus. The test decides who answers and what is lost, and can cut the connection. */
 import { encodeMessage, type Message } from "@triad/protocol";
-import type { Answer, Bus } from "../../src/services/ports.ts";
+import type { Answer, Bus } from "../../src/ports.ts";
 
 /** "silent" and "noResponder" mean that no answer comes. A promise is a late answer. */
 export type Responder = (message: Message) => Message | Promise<Message> | "silent" | "noResponder";

@@ -2,7 +2,7 @@
  * An in-memory journal for one step. The real apply would need a team and a log. Here the test decides the answers and passes the records to the next start.
  */
 import type { CommandResult, JournalEntry } from "@triad/protocol";
-import type { EffectCommand, EffectRecorder } from "../../src/services/ports.ts";
+import type { EffectCommand, EffectRecorder } from "../../src/ports.ts";
 
 export class MemoryJournal implements EffectRecorder {
   readonly commands: EffectCommand[] = [];

@@ -1,8 +1,8 @@
 /** Fake models, and calls of any model as a step makes them. */
 import { askModel } from "../../src/adapters/models/ask-sdk.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
-import { answeringModel } from "../../src/services/models/answering-model.ts";
-import type { SdkPorts } from "../../src/services/ports.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../../src/model.ts";
+import { answeringModel } from "../../src/models/answering-model.ts";
+import type { SdkPorts } from "../../src/ports.ts";
 
 const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));
 

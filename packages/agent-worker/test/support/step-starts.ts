@@ -2,11 +2,11 @@
 import { journalAfter, MemoryLeader, placeStep, type Question, startAgain } from "@triad/coordinator/memory";
 import type { CommandResult, Dispatch, JournalEntry, OpenEffect, StoredBody } from "@triad/protocol";
 import pino from "pino";
+import { commandOfOutcome } from "../../src/effects/step-command.ts";
 import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../../src/services/model.ts";
-import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/services/ports.ts";
-import { commandOfOutcome } from "../../src/services/results/step-command.ts";
-import { ConversationMemory } from "../../src/services/steps/conversation-memory.ts";
+import type { Model, ModelAnswer, ModelRequest } from "../../src/model.ts";
+import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
+import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
 import { type StepStart, startStep } from "../../src/testing/step-start.ts";
 import { sha256 } from "./make.ts";
 import { fakeModel, MODELS_ONLY } from "./models.ts";

@@ -4,7 +4,7 @@ import { generateText, isStepCount, type ToolSet } from "ai";
 import { z } from "zod";
 import { LAZY_SDK } from "../../src/adapters/lazy-sdk.ts";
 import type { AgentConfig, Tool } from "../../src/index.ts";
-import type { ModelAnswer, ModelRequest } from "../../src/services/model.ts";
+import type { ModelAnswer, ModelRequest } from "../../src/model.ts";
 import { StepStarts } from "./step-starts.ts";
 
 export const FORMS = ["turn.generate", "turn.model"] as const;

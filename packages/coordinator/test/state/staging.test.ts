@@ -5,7 +5,7 @@
 import { limits, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { partsOf } from "../../../agent-worker/src/manifest-parts.ts";
+import { partsOf } from "../../../agent-worker/src/authoring/manifest-parts.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import { digestOf } from "../../src/rules/state/registry.ts";
 import { anythingDue } from "../../src/rules/state/retention.ts";

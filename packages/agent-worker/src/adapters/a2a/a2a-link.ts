@@ -1,7 +1,7 @@
 /** Talks to an agent elsewhere by A2A over JSON-RPC: in version 1.0 if its card offers that, else in 0.3. */
 import { limits, messageOf, TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { RemoteAgent, RemoteTask } from "../../services/ports.ts";
+import type { RemoteAgent, RemoteTask } from "../../ports.ts";
 import { readTask } from "./remote-task.ts";
 
 interface Endpoint {

@@ -1,6 +1,6 @@
 /** Reads a task or a message of A2A 1.0 or 0.3. */
 import { z } from "zod";
-import type { RemoteTask } from "../../services/ports.ts";
+import type { RemoteTask } from "../../ports.ts";
 
 const parts = z.array(z.looseObject({ text: z.string().nullish(), data: z.unknown().optional() }));
 const message = z.object({ messageId: z.string().nullish(), parts });

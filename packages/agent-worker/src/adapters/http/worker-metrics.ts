@@ -6,7 +6,7 @@
  */
 import { limits } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import type { ModelCall, WorkerMetrics } from "../../services/ports.ts";
+import type { ModelCall, WorkerMetrics } from "../../ports.ts";
 
 const STEP_SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 1, 2, 5, 10, 30, 60, 300];
 const SHARES = [0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1];

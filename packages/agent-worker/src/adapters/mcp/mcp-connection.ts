@@ -9,7 +9,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createMCPClient, type MCPClient, MCPClientError } from "@ai-sdk/mcp";
 import { loginOf, withoutLogins } from "@triad/protocol";
-import { neverArrived } from "../../services/effects/uncertain-outcome.ts";
+import { neverArrived } from "../../effects/uncertain-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
 

@@ -2,8 +2,8 @@
 import type { ListToolsResult } from "@ai-sdk/mcp";
 import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
-import type { McpLink } from "../../services/ports.ts";
-import type { McpServer, Tool, ToolCallOptions } from "../../turn.ts";
+import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
+import type { McpLink } from "../../ports.ts";
 import { McpConnection } from "./mcp-connection.ts";
 import { type Called, outputOf, textOf } from "./mcp-output.ts";
 

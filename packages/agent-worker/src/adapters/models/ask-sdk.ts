@@ -2,8 +2,8 @@
 import type { LanguageModelV4, LanguageModelV4GenerateResult, LanguageModelV4Message } from "@ai-sdk/provider";
 import type { Json } from "@triad/protocol";
 import { AISDKError, type FinishReason, generateText, type ModelMessage } from "ai";
-import type { Asked, CallOptions, CutShort, Model, ModelAnswer, ToolCall } from "../../services/model.ts";
-import { OWN_PROVIDER } from "../../services/models/answering-model.ts";
+import type { Asked, CallOptions, CutShort, Model, ModelAnswer, ToolCall } from "../../model.ts";
+import { OWN_PROVIDER } from "../../models/answering-model.ts";
 import { asModelError } from "./sdk-error.ts";
 import { optionsOf } from "./sdk-options.ts";
 import { spokenText } from "./spoken-text.ts";

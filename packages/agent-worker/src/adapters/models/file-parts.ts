@@ -14,7 +14,7 @@ import {
 } from "@ai-sdk/provider";
 import { BoundedMap, type FileView, fileLine, filesIn, limits, messageOf, PICTURE_TYPES, splitAtFiles, TriadError } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
-import { type ShownFiles, shownFiles, TEXT_BYTES_MAX } from "../../services/models/shown-files.ts";
+import { type ShownFiles, shownFiles, TEXT_BYTES_MAX } from "../../models/shown-files.ts";
 import { withoutKey } from "./history-remedies.ts";
 
 type Message = LanguageModelV4Prompt[number];

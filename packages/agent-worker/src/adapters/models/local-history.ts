@@ -1,6 +1,6 @@
 /** A request as the history that node-llama-cpp takes. */
 import type { Json } from "@triad/protocol";
-import type { ModelRequest, ToolRound } from "../../services/model.ts";
+import type { ModelRequest, ToolRound } from "../../model.ts";
 import type { LlamaFunctions, LlamaHistoryItem } from "./llama-package.ts";
 import { saidBefore } from "./local-tools.ts";
 

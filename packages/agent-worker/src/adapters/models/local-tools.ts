@@ -7,8 +7,8 @@
  * - T2: The grammar makes the model write every property. An optional one may be null there, and is then removed from the tool's input.
  */
 import { type Json, TriadError } from "@triad/protocol";
-import type { ToolCall, ToolRound, ToolSpec } from "../../services/model.ts";
-import { type Output, toldOf } from "../../services/models/told-output.ts";
+import type { ToolCall, ToolRound, ToolSpec } from "../../model.ts";
+import { type Output, toldOf } from "../../models/told-output.ts";
 import type { LlamaFunctionCall, LlamaFunctions, LlamaHistoryCall } from "./llama-package.ts";
 import { toolSchema } from "./tool-schema.ts";
 

@@ -9,7 +9,7 @@
  */
 import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
-import type { CallOptions } from "../../services/model.ts";
+import type { CallOptions } from "../../model.ts";
 import { fitsStrictMode } from "./strict-schema.ts";
 import { plainObject } from "./tool-schema.ts";
 

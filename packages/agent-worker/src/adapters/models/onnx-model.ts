@@ -7,7 +7,7 @@ import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
-import { embeddingModel, type Model } from "../../services/model.ts";
+import { embeddingModel, type Model } from "../../model.ts";
 import { findPackage, modelsFolder } from "./llama-package.ts";
 
 const RUNTIME = "onnxruntime-node";

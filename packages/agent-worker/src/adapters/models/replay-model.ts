@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { Model, ModelAnswer } from "../../services/model.ts";
-import { answeringModel } from "../../services/models/answering-model.ts";
+import type { Model, ModelAnswer } from "../../model.ts";
+import { answeringModel } from "../../models/answering-model.ts";
 
 const count = z.number().int().min(0);
 const lineSchema = z.object({

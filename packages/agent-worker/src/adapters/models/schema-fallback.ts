@@ -11,7 +11,7 @@
 import type { LanguageModelV4, LanguageModelV4Prompt } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
 import { wrapLanguageModel } from "ai";
-import type { CallOptions, ModelRequest } from "../../services/model.ts";
+import type { CallOptions, ModelRequest } from "../../model.ts";
 
 /** Whether an endpoint takes schemas, by its address, its model, and whether the request declares tools. */
 const takesSchemas = new Map<string, boolean>();

@@ -4,8 +4,8 @@
  */
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError } from "ai";
-import { mayHaveHappened } from "../../services/effects/uncertain-outcome.ts";
-import type { CutShort } from "../../services/model.ts";
+import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
+import type { CutShort } from "../../model.ts";
 import { setKey } from "./declared-model.ts";
 import { EndpointRefusal } from "./endpoint-fetch.ts";
 import { errorInAnswer, isOutOfMoney, problemIn } from "./error-in-answer.ts";

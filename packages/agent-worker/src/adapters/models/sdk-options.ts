@@ -1,10 +1,10 @@
 /** Converts a request to the options of the AI SDK. */
 import type { JSONObject, JSONSchema7 } from "@ai-sdk/provider";
 import { type ModelMessage, Output, type ToolSet } from "ai";
-import { closedSchema, isSchema } from "../../services/calls/answer-schema.ts";
-import { WRAPPER } from "../../services/calls/typed-answer.ts";
-import type { ModelRequest, ToolSpec } from "../../services/model.ts";
-import { messagesOf } from "../../services/models/round-messages.ts";
+import { closedSchema, isSchema } from "../../authoring/answer-schema.ts";
+import type { ModelRequest, ToolSpec } from "../../model.ts";
+import { messagesOf } from "../../models/round-messages.ts";
+import { WRAPPER } from "../../tools/typed-answer.ts";
 import { toolSchema } from "./tool-schema.ts";
 
 interface CallOptions {

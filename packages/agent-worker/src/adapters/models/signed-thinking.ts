@@ -10,7 +10,7 @@
 import { createHash, type Hash } from "node:crypto";
 import type { LanguageModelV4CallOptions, LanguageModelV4Message, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
-import { OWN_PROVIDER } from "../../services/models/answering-model.ts";
+import { OWN_PROVIDER } from "../../models/answering-model.ts";
 
 type ProviderData = Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
 type Part = Exclude<LanguageModelV4Message["content"], string>[number];

@@ -1,8 +1,9 @@
 /** The models of a thread. Each is loaded on first use and kept. */
 import { TriadError } from "@triad/protocol";
-import type { AgentDefinition } from "../../define.ts";
-import { labelOf, type Model } from "../../services/model.ts";
-import type { AnyEmbeddingModel, AnyModel } from "../../turn.ts";
+import type { AgentDefinition } from "../../authoring/define.ts";
+import { labelOf } from "../../authoring/model-label.ts";
+import type { AnyEmbeddingModel, AnyModel } from "../../authoring/turn.ts";
+import type { Model } from "../../model.ts";
 import { createModel } from "./create-model.ts";
 import type { ModelSurroundings } from "./declared-model.ts";
 

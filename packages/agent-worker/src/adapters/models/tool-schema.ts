@@ -3,9 +3,9 @@ import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 import { messageOf, TriadError } from "@triad/protocol";
 import { asSchema, type FlexibleSchema, jsonSchema, type Schema } from "ai";
 import type { ZodType } from "zod";
-import { isZod, zodAsJson } from "../../services/calls/answer-schema.ts";
-import { schemaOf } from "../../services/calls/input-schema.ts";
-import type { ToolSpec } from "../../services/model.ts";
+import { isZod, zodAsJson } from "../../authoring/answer-schema.ts";
+import type { ToolSpec } from "../../model.ts";
+import { schemaOf } from "../../tools/input-schema.ts";
 
 /** By the tool's own schema, which is the same object in every round. */
 const converted = new WeakMap<object, Schema<unknown>>();

@@ -6,7 +6,7 @@ import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
 import { decodeMessage, encodeMessage, frameFor, limits, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
-import type { Answer, Bus } from "../../services/ports.ts";
+import type { Answer, Bus } from "../../ports.ts";
 
 export interface NatsBusOptions {
   readonly connection: NatsConnection;

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { TriadError } from "@triad/protocol";
-import { isTeam, type TeamDefinition } from "../../define.ts";
+import { isTeam, type TeamDefinition } from "../../authoring/define.ts";
 import { loadProblem } from "./load-problem.ts";
 
 /**

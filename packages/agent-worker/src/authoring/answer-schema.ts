@@ -1,0 +1,66 @@
+/** The author's schema for an answer: as JSON Schema for whoever answers, and as a check. */
+import type { JSONSchema7 } from "@ai-sdk/provider";
+import { toJSONSchema, type ZodType } from "zod";
+import type { AnswerSchema } from "./turn.ts";
+
+const PROBLEMS_MAX = 5;
+
+export function isSchema(schema: unknown): schema is AnswerSchema<unknown> {
+  const standard = (schema as Partial<AnswerSchema<unknown>> | null | undefined)?.["~standard"];
+  return typeof standard?.validate === "function";
+}
+
+/** Whether it is a schema of zod 4. Those of zod 3 have the same vendor. */
+export const isZod = (schema: unknown): schema is ZodType => isSchema(schema) && schema["~standard"].vendor === "zod" && "_zod" in schema;
+
+/** Undefined if the schema can't be expressed as JSON Schema. */
+export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
+  const standard = schema["~standard"];
+  const target = "draft-2020-12";
+  try {
+    const written = isZod(schema) ? zodAsJson(schema, target) : standard.jsonSchema?.input({ target });
+    return written === undefined ? undefined : JSON.stringify(written);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The schema as providers want it: fields that it does not name are not allowed. Undefined if the schema can't be expressed as JSON Schema.
+ * The draft is not named, because some providers refuse a newer one than they know.
+ */
+export function closedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undefined {
+  const text = schemaText(schema);
+  if (text === undefined) return undefined;
+  const { $schema: _, ...closed } = JSON.parse(text, (_name, value) => {
+    if (value?.type !== "object") return value;
+    // No provider reads the rule for names, and the SDK warns of it in every call.
+    const { propertyNames: _names, ...object } = value;
+    return object.properties === undefined ? object : { additionalProperties: false, ...object };
+  }) as JSONSchema7;
+  return closed;
+}
+
+/** Describes the schema of a tool, a typed answer or a question. A date is described as a text. `z.coerce.date()` reads it. */
+export function zodAsJson(schema: ZodType, target: "draft-2020-12" | "draft-7"): Record<string, unknown> {
+  return toJSONSchema(schema, {
+    target,
+    io: "input",
+    unrepresentable: "any",
+    override: ({ zodSchema, jsonSchema }) => {
+      if (zodSchema._zod.def.type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" });
+    },
+  });
+}
+
+export type Checked = { readonly value: unknown } | { readonly problem: string };
+
+export async function checkBySchema(given: unknown, schema: AnswerSchema<unknown>): Promise<Checked> {
+  const result = await schema["~standard"].validate(given);
+  if (result.issues === undefined) return { value: result.value };
+  const problems = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => {
+    const place = path.map((part) => String(typeof part === "object" ? part.key : part)).join(".");
+    return place === "" ? message : `${place}: ${message}`;
+  });
+  return { problem: problems.join("; ") };
+}

@@ -1,0 +1,304 @@
+/**
+ * `defineAgent` and `defineTeam`, which declare and check a team. All mistakes are reported together, by name, before anything runs. One check is left to the
+ * coordinators: whether the step size alpha keeps the proven bound.
+ */
+
+import {
+  CLIENT_PROTOCOLS,
+  durationMs,
+  isFactName,
+  isToken,
+  limits,
+  NEGOTIATION_WEIGHTS,
+  ROUTING_AGENT,
+  STEP_POLICIES,
+  TriadError,
+} from "@triad/protocol";
+import { z } from "zod";
+import { parseTemplate, type Template } from "../core/index.ts";
+import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
+import { guarded } from "./guardrails.ts";
+import type { AgentTools, Models } from "./instructed-agent.ts";
+import { AGENT_FIELDS, aFunction, defined, instructedProblems, TEAM_FIELDS, withDefaults } from "./instructed-fields.ts";
+import { modelLimits, modelSchema, models, price, usd } from "./model-fields.ts";
+import { labelOf } from "./model-label.ts";
+import { FREE } from "./price.ts";
+import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
+import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
+import type { AgentConfig, AnyTeamConfig, DefinedAgent, InstructedAgentConfig, WrappedTeamConfig } from "./team-config.ts";
+import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
+import { unusedVariants, variantLimitsSchema, variantsSchema, withVariants } from "./variant-fields.ts";
+
+export type { AgentDefinition, TeamDefinition } from "./definition.ts";
+export type { AgentConfig, AnyTeamConfig, DefinedAgent, InstructedAgentConfig, TeamConfig } from "./team-config.ts";
+
+/** In the global symbol registry, so that teams made by another copy of this package are recognized. */
+const TEAM: unique symbol = Symbol.for("triad.team") as never;
+
+export function isTeam(value: unknown): value is TeamDefinition {
+  return typeof value === "object" && value !== null && TEAM in value;
+}
+
+/** Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other agents. */
+export function defineAgent(config: InstructedAgentConfig): InstructedAgentConfig;
+export function defineAgent<M extends Models = string>(config: AgentConfig<M>): DefinedAgent<M>;
+export function defineAgent(config: AgentConfig<Models> | InstructedAgentConfig): unknown {
+  const { prompt } = config as Partial<AgentConfig>;
+  const isNumbered = typeof prompt !== "object" || prompt === null || prompt.version !== undefined;
+  return isNumbered ? config : { ...config, prompt: { ...prompt, version: 0 } };
+}
+
+const name = z.string().refine(isToken, `must be 1 to ${limits.NAME_LENGTH_MAX} letters, digits, _ or -, beginning with a letter or digit`);
+const share = z.number().min(0).max(1);
+const skill = z.string().refine((text) => isToken(text) && isFactName(text), "is not a skill name (letters, digits, _ and -)");
+const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
+
+const tools = z.record(
+  z.string(),
+  z.custom<Tool>((value) => typeof value === "object" && value !== null, "must be a tool"),
+);
+/** For the two fields that an agent with instructions needs not have. */
+const orInstructions =
+  (what: string) =>
+  ({ input }: { readonly input: unknown }) =>
+    input === undefined ? "is missing; an agent needs `instructions`, or `prompt` and `step`" : what;
+
+const agentSchema = z.strictObject({
+  ...AGENT_FIELDS,
+  name,
+  prompt: z.strictObject(
+    {
+      template: z
+        .string()
+        .refine((text) => bytesOf(text) <= limits.TEMPLATE_BYTES_MAX, `is larger than ${limits.TEMPLATE_BYTES_MAX} bytes`),
+      version: z.number().int().min(0).default(0),
+    },
+    {
+      error: (issue) =>
+        issue.code === "invalid_type"
+          ? orInstructions("must be an object with a `template`; for a plain text, use `instructions`")(issue)
+          : undefined,
+    },
+  ),
+  capabilities: z.record(skill, share).default({}),
+  examples: z.array(z.string().min(1).max(limits.EXAMPLE_LENGTH_MAX)).max(limits.EXAMPLES_MAX).default([]),
+  description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
+  tools: z.exactOptional(z.union([tools, aFunction<(turn: Turn) => AgentTools>()], "must be an object of tools by name")),
+  variants: z.exactOptional(variantsSchema),
+  model: models.optional(),
+  price: price.default(FREE),
+  limits: z.exactOptional(modelLimits),
+  timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX).default(limits.TIMEOUT_MS_DEFAULT),
+  retry: z
+    .strictObject({
+      attempts: z.number().int().min(1).max(limits.RETRY_ATTEMPTS_MAX).default(limits.RETRY_ATTEMPTS_DEFAULT),
+      backoffMs: z.number().int().min(0).max(limits.RETRY_BACKOFF_MS_MAX).default(limits.RETRY_BACKOFF_MS_DEFAULT),
+    })
+    .prefault({}),
+  concurrency: z.number().int().min(1).max(limits.CONCURRENCY_MAX).default(limits.CONCURRENCY_DEFAULT),
+  contextTokens: z.number().int().min(256).max(limits.CONTEXT_TOKENS_MAX).optional(),
+  view: z
+    .strictObject({
+      textTokens: z.number().int().min(0).default(limits.VIEW_TEXT_TOKENS_DEFAULT),
+      factTokens: z.number().int().min(0).default(limits.VIEW_FACT_TOKENS_DEFAULT),
+    })
+    .prefault({}),
+  step: z.custom<(turn: Turn) => StepResult | Promise<StepResult>>((value) => typeof value === "function", {
+    error: orInstructions("must be a function"),
+  }),
+});
+
+const routingSchema = agentSchema
+  .pick({ model: true, price: true, limits: true })
+  .extend({ ...ROUTING_FIELDS, fallback: z.exactOptional(name) });
+
+/** Becomes the time for which users are remembered. */
+const memorySchema = z
+  .union([z.boolean(), z.strictObject({ retention: z.union([z.number(), z.string()]) })])
+  .transform((memory) => (typeof memory === "object" ? durationMs(memory.retention) : Number(memory) * limits.USER_RETENTION_MS_DEFAULT))
+  .pipe(z.number('`retention` must be a time such as "30d"'));
+
+const teamSchema = z.strictObject({
+  ...TEAM_FIELDS,
+  name,
+  description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
+  cancelOnDisconnect: z.exactOptional(z.array(z.enum(CLIENT_PROTOCOLS)).max(CLIENT_PROTOCOLS.length)),
+  memory: z.exactOptional(memorySchema),
+  model: models.optional(),
+  price: z.exactOptional(price),
+  limits: z.exactOptional(modelLimits),
+  skills: z.array(skill).max(limits.SKILLS_MAX).optional(),
+  negotiation: z
+    .strictObject({
+      alpha: z.union([z.literal("auto"), z.number().gt(0).max(1e6)]).default("auto"),
+      lambda: z.number().min(0).max(1e6).default(1),
+      beta: z.number().gt(0).max(1e6).default(0.2),
+      weights: z.enum(NEGOTIATION_WEIGHTS).default("uniform"),
+      // `unsafe` is accepted only by clusters that were created as experiments.
+      stepPolicy: z.enum(STEP_POLICIES).default("reject"),
+    })
+    .prefault({}),
+  embedding: z.exactOptional(
+    z.strictObject({
+      model: modelSchema<Exclude<AnyEmbeddingModel, string>>("doEmbed"),
+      price: z
+        .strictObject({ inputUsdPerMillion: usd })
+        .default({ inputUsdPerMillion: 0 })
+        .transform((price) => ({ ...price, outputUsdPerMillion: 0 })),
+      withinMs: z.number().int().min(1).max(30_000).default(2_000),
+      compares: z.boolean().default(true),
+    }),
+  ),
+  routing: z.exactOptional(routingSchema),
+  scores: z.exactOptional(scoresSchema),
+  learnFrom: z.exactOptional(z.string()),
+  variants: z.exactOptional(variantsSchema),
+  variantLimits: z.exactOptional(variantLimitsSchema),
+  failover: z.exactOptional(z.boolean()),
+  agents: z.array(agentSchema).min(1).max(limits.AGENTS_MAX),
+});
+
+type ParsedTeam = z.infer<typeof teamSchema>;
+
+/**
+ * Checks a team and fills in its defaults.
+ * @throws TriadError TRIAD_TEAM_INVALID with every problem, or TRIAD_TEMPLATE_INVALID if a single template is the only one
+ */
+export function defineTeam(config: AnyTeamConfig): TeamDefinition;
+export function defineTeam(config: WrappedTeamConfig): TeamDefinition;
+export function defineTeam(config: AnyTeamConfig): TeamDefinition {
+  const parsed = teamSchema.safeParse(withDefaults(config));
+  if (!parsed.success) {
+    const label = typeof config === "object" && config !== null && typeof config.name === "string" ? `"${config.name.slice(0, 64)}"` : "?";
+    throw teamInvalid(
+      label,
+      parsed.error.issues.map((issue) => `${placeOf(issue.path, config)}: ${messageOf(issue)}`),
+    );
+  }
+  const { team, problems } = withRouting(parsed.data);
+  const skills = team.skills ?? [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
+  problems.push(...problemsOf(team, skills), ...instructedProblems(parsed.data), ...scoreProblems(parsed.data));
+  const templates = new Map<string, Template>();
+  const templateErrors: TriadError[] = [];
+  for (const agent of team.agents) {
+    try {
+      templates.set(agent.name, parseTemplate(agent.prompt.template));
+    } catch (error) {
+      if (!(error instanceof TriadError)) throw error;
+      templateErrors.push(
+        new TriadError(error.code, `agent "${agent.name}", prompt: ${error.message}`, { agent: agent.name, ...detailsOf(error) }),
+      );
+    }
+  }
+  const agents = team.agents.map(({ variants = {}, ...agent }, i): AgentDefinition => {
+    const viewAsked = (config.agents[i] as AgentConfig | undefined)?.view;
+    const { embedding } = team;
+    const more = { ...(viewAsked === undefined ? {} : { viewAsked }), ...(embedding === undefined ? {} : { embedding }) };
+    const template = templates.get(agent.name);
+    const asWritten = { ...defined(agent, team), ...more, template: template ?? parseTemplate(""), step: guarded(agent.step, team) };
+    if ("routing" in agent) return Object.freeze(asWritten);
+    // A template's mistake is reported once, not for each variant too.
+    const varied = withVariants(asWritten, variants, team);
+    if (template !== undefined) problems.push(...varied.problems);
+    return Object.freeze({ ...asWritten, ...varied.fields, ...(team.failover === true ? { failover: true as const } : {}) });
+  });
+  const scores = scoresOf(team);
+  const scoring = scores.length === 0 ? {} : { scores, scorer: scoringAgentOf(scores) };
+  const whole = { name: team.name, skills, negotiation: Object.freeze(team.negotiation), agents: Object.freeze(agents), ...scoring };
+  if (templateErrors.length === 0) problems.push(...unusedVariants(team, agents));
+  for (const model of modelsOfTwoLimits(whole))
+    problems.push(`agents with the model ${model} declare different limits; declare them on one agent`);
+  const [firstTemplateError] = templateErrors;
+  if (problems.length === 0 && templateErrors.length === 1 && firstTemplateError) throw firstTemplateError;
+  const all = [...problems, ...templateErrors.map((error) => error.message)];
+  if (all.length > 0) throw teamInvalid(`"${team.name}"`, all);
+  return Object.freeze({
+    ...whole,
+    ...(team.description === undefined ? {} : { description: team.description }),
+    ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
+    ...(team.memory ? { userRetentionMs: team.memory } : {}),
+    ...((team.guardrails?.length ?? 0) > 0 ? { checksMessages: true as const } : {}),
+    [TEAM]: true,
+  });
+}
+
+/** Adds what the router reads of the agents' tools, and the routing agent if the team needs one. */
+function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly problems: string[] } {
+  const agents = given.agents.map((agent) => (typeof agent.tools === "object" ? { ...agent, toolTexts: toolTextsOf(agent.tools) } : agent));
+  const embedding = given.embedding?.compares === true;
+  if (given.routing === undefined && (!embedding || agents.length === 1)) return { team: { ...given, agents }, problems: [] };
+  const { model, price, limits: own, ...settings } = given.routing ?? routingSchema.parse({ minConfidence: 0 });
+  const { routing, step, problems } = routingAgentOf(
+    settings,
+    agents.map((agent) => defined(agent, given)),
+    { model: model !== undefined, embedding },
+  );
+  const declared = {
+    name: ROUTING_AGENT,
+    prompt: { template: "You choose the agent for a message." },
+    step,
+    ...(model === undefined && given.model !== undefined ? { model: given.model, price: given.price } : { model, price }),
+  };
+  // The texts of all agents may pass through it.
+  const router = {
+    ...agentSchema.parse(declared),
+    ...(own === undefined ? {} : { limits: own }),
+    concurrency: limits.CONCURRENCY_MAX,
+    routing,
+  };
+  return { team: { ...given, agents: [...agents, router] }, problems: [...problems] };
+}
+
+/** Problems that the schema can't see: duplicate and unknown names. */
+function problemsOf(team: ParsedTeam, skills: readonly string[]): string[] {
+  const problems: string[] = [];
+  for (const twice of duplicates(skills)) problems.push(`skills: "${twice}" is listed twice`);
+  for (const twice of duplicates(team.agents.map((agent) => agent.name))) problems.push(`agents: two are named "${twice}"`);
+  const known = new Set(skills);
+  for (const agent of team.agents) {
+    // The examples are sent as an object with the agents' names as keys. Frames with such a key are rejected.
+    if (agent.examples.length > 0 && !isFactName(agent.name)) problems.push(`agent "${agent.name}": this name can't be used with examples`);
+    for (const named of Object.keys(agent.capabilities)) {
+      if (!known.has(named)) problems.push(`agent "${agent.name}", capabilities: "${named}" is not one of the team's skills`);
+    }
+  }
+  return problems;
+}
+
+/** Models for which two agents declare different limits. */
+function modelsOfTwoLimits(team: TeamDefinition): readonly string[] {
+  const all = declaredModels(team).flatMap(({ model, limits: own }) =>
+    model === undefined || own === undefined ? [] : [`${labelOf(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
+  );
+  return duplicates([...new Set(all)].map((one) => one.slice(0, one.indexOf("\n"))));
+}
+
+function duplicates(names: readonly string[]): readonly string[] {
+  const seen = new Set<string>();
+  const twice = names.filter((item) => seen.size === seen.add(item).size);
+  return [...new Set(twice)];
+}
+
+/** For an invalid key, zod puts the actual message into a nested issue. */
+function messageOf(issue: z.core.$ZodIssue): string {
+  return (issue.code === "invalid_key" ? issue.issues[0]?.message : undefined) ?? issue.message;
+}
+
+/** The path of an issue for people: with the agent's name in place of its index. */
+function placeOf(path: readonly PropertyKey[], config: AnyTeamConfig): string {
+  if (path.length === 0) return "team";
+  const [first, index, ...rest] = path;
+  if (first !== "agents" || typeof index !== "number") return path.map(String).join(".");
+  const agent: unknown = config.agents[index];
+  const named = typeof agent === "object" && agent !== null && "name" in agent ? agent.name : undefined;
+  return [typeof named === "string" ? `agent "${named.slice(0, 64)}"` : `agents[${index}]`, ...rest.map(String)].join(", ");
+}
+
+function detailsOf(error: TriadError): object {
+  return typeof error.details === "object" && error.details !== null ? error.details : {};
+}
+
+function teamInvalid(label: string, problems: readonly string[]): TriadError {
+  const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
+  return new TriadError("TRIAD_TEAM_INVALID", `team ${label}: ${count}: ${problems.join("; ")}`, { problems });
+}

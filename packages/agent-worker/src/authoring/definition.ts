@@ -1,0 +1,60 @@
+/** A team as `defineTeam` returns it: checked, and with every default. */
+import type { AgentManifest, NegotiationManifest, TeamManifest } from "@triad/protocol";
+import type { Template } from "../core/index.ts";
+import type { DeclaredModel, InstructedDefinition } from "./instructed-fields.ts";
+import type { ModelChange } from "./model-fields.ts";
+import type { Price } from "./price.ts";
+import type { ScoreFunction } from "./scores/score-types.ts";
+import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
+
+/** An agent with every default filled in. */
+export interface AgentDefinition
+  extends Pick<AgentManifest, "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover">,
+    DeclaredModel,
+    InstructedDefinition {
+  readonly name: string;
+  readonly prompt: { readonly template: string; readonly version: number };
+  readonly template: Template;
+  readonly capabilities: Readonly<Record<string, number>>;
+  readonly examples: readonly string[];
+  readonly tools?: Readonly<Record<string, Tool>>;
+  /** As the team declares it. */
+  readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price: Price; readonly withinMs: number; readonly compares: boolean };
+  readonly timeoutMs: number;
+  readonly retry: { readonly attempts: number; readonly backoffMs: number };
+  readonly concurrency: number;
+  readonly view: { readonly textTokens: number; readonly factTokens: number };
+  readonly contextTokens?: number | undefined;
+  /** The part of `view` that the author set. */
+  readonly viewAsked?: { readonly textTokens?: number; readonly factTokens?: number };
+  readonly step: (turn: Turn) => StepResult | Promise<StepResult>;
+  /** What each variant replaces, by its name. */
+  readonly changes?: ReadonlyMap<string, AgentChange>;
+}
+
+export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs"> {
+  readonly name: string;
+  readonly skills: readonly string[];
+  readonly negotiation: NegotiationManifest;
+  readonly agents: readonly AgentDefinition[];
+  /** Both are absent if the team has no scores. */
+  readonly scores?: readonly ScoreDefinition[];
+  readonly scorer?: AgentDefinition;
+  /** Set if it has `guardrails`. */
+  readonly checksMessages?: true;
+}
+
+/** What a variant replaces in the definition of its agent. */
+export type AgentChange = Partial<ModelChange & Pick<AgentDefinition, "instructions" | "prompt" | "template">>;
+
+export interface ScoreDefinition extends ModelChange {
+  readonly name: string;
+  readonly share: number;
+  readonly score: ScoreFunction;
+}
+
+/** Every model that the team declares: of its agents, their variants and its scores, with the lists. */
+export function declaredModels({ agents, scores = [] }: Pick<TeamDefinition, "agents" | "scores">): readonly Partial<DeclaredModel>[] {
+  const all = [...agents, ...agents.flatMap(({ changes }) => [...(changes?.values() ?? [])]), ...scores];
+  return all.flatMap((one) => [one, ...(one.fallbacks ?? [])]);
+}

@@ -1,0 +1,220 @@
+/** Checks the fields of agents with instructions and of their teams, and fills in what follows from them. */
+import { type AgentManifest, ASK, limits, type ModelLimits, TOOL_PREFIX, TRANSFER } from "@triad/protocol";
+import { z } from "zod";
+import { isSchema } from "./answer-schema.ts";
+import type { Guardrail, InstructedFields, ModelChoice, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
+import type { LoopTurn } from "./loop-turn.ts";
+import { labelOf } from "./model-label.ts";
+import { FREE, type Price } from "./price.ts";
+import { toolProblem } from "./tool-fields.ts";
+import type { AnyModel, StepResult, Tool, Turn } from "./turn.ts";
+
+/** A model of an agent, as its steps use it. */
+export interface DeclaredModel {
+  /** The model's name. For a model object of the AI SDK: its provider and its name. */
+  readonly model: string | undefined;
+  /** Set if the author gave a model object of the AI SDK. */
+  readonly modelObject?: Exclude<AnyModel, string>;
+  readonly limits?: ModelLimits;
+  readonly price: Price;
+  /** See ModelChoice. */
+  readonly withinMs?: number;
+}
+
+export interface InstructedDefinition
+  extends Pick<AgentManifest, "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText">,
+    Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax">> {
+  readonly toolsOf?: (turn: Turn) => unknown;
+  readonly settings?: ModelSettings;
+  /** The models after the first. */
+  readonly fallbacks?: readonly DeclaredModel[];
+}
+
+/** A round waits for a model that may think for minutes, and needs no processor meanwhile. */
+const ROUND_DEFAULTS = { timeoutMs: 300_000, concurrency: limits.CONCURRENCY_MAX };
+const ROUNDS_MAX = 1_000_000;
+
+export const aFunction = <F>(): z.ZodType<F> => z.custom<F>((value) => typeof value === "function", "must be a function");
+const names = z.array(z.string()).max(limits.AGENTS_MAX);
+
+const settings: z.ZodType<ModelSettings> = z.strictObject({
+  temperature: z.exactOptional(z.number().min(0)),
+  topP: z.exactOptional(z.number().min(0).max(1)),
+  outputTokensMax: z.exactOptional(z.number().int().min(1)),
+  reasoning: z.exactOptional(z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"])),
+  stream: z.exactOptional(z.boolean()),
+  cache: z.exactOptional(z.boolean()),
+  providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
+});
+const roundsMax = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));
+
+interface AgentFields extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax">> {
+  readonly handoffs?: readonly string[];
+  readonly calls?: readonly string[];
+  readonly internal?: boolean;
+  readonly settings?: ModelSettings;
+}
+interface TeamFields extends Pick<AgentFields, "roundsMax" | "settings"> {
+  readonly entry?: string;
+  readonly guardrails?: readonly Guardrail[];
+  readonly outputGuardrails?: readonly OutputGuardrail[];
+}
+type Schemas<Fields> = { readonly [K in keyof Fields]-?: z.ZodExactOptional<z.ZodType<NonNullable<Fields[K]>>> };
+
+export const AGENT_FIELDS: Schemas<AgentFields> = {
+  instructions: z.exactOptional(z.union([z.string().min(1), aFunction<() => string>()], "must be a text or a function")),
+  handoffs: z.exactOptional(names),
+  calls: z.exactOptional(names),
+  output: z.exactOptional(z.custom<NonNullable<AgentFields["output"]>>(isSchema, "must be a zod schema or another Standard Schema")),
+  internal: z.exactOptional(z.boolean()),
+  roundsMax,
+  settings: z.exactOptional(settings),
+};
+
+export const TEAM_FIELDS: Schemas<TeamFields> = {
+  entry: z.exactOptional(z.string()),
+  guardrails: z.exactOptional(z.array(aFunction<Guardrail>())),
+  outputGuardrails: z.exactOptional(z.array(aFunction<OutputGuardrail>())),
+  roundsMax,
+  settings: z.exactOptional(settings),
+};
+
+const oneRound = (turn: Turn): Promise<StepResult> => (turn as LoopTurn).round();
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null;
+
+/** Before the check: gives each agent the team's model, and one with instructions a prompt and a step. @param config anything */
+export function withDefaults(config: unknown): unknown {
+  if (!isObject(config) || !Array.isArray(config["agents"])) return config;
+  const { model, price, limits: modelLimits } = config;
+  const shared = Object.fromEntries(Object.entries({ price, limits: modelLimits }).filter(([, value]) => value !== undefined));
+  const agents = config["agents"].map((given: unknown) => {
+    if (!isObject(given)) return given;
+    const agent = given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
+    if (agent["instructions"] === undefined) return agent;
+    return {
+      prompt: { template: PROMPT },
+      ...(agent["step"] === undefined ? ROUND_DEFAULTS : {}),
+      ...agent,
+      step: agent["step"] ?? oneRound,
+    };
+  });
+  return { ...config, agents };
+}
+
+/** What `turn.prompt()` gives an agent with instructions. */
+const PROMPT = "{{input:text}}";
+
+interface Checked extends AgentFields {
+  readonly name: string;
+  readonly prompt: { readonly template: string; readonly version: number };
+  readonly model?: Models | undefined;
+  readonly price: Price;
+  readonly limits?: ModelLimits;
+  readonly tools?: InstructedFields["tools"];
+  readonly step: (turn: Turn) => StepResult | Promise<StepResult>;
+}
+
+/** The first model and those after it. */
+export function modelsOf({ model, price, limits: own }: Pick<Checked, "model" | "price" | "limits">): readonly DeclaredModel[] {
+  if (model === undefined) return [{ model, price }];
+  const list: readonly (AnyModel | ModelChoice)[] = Array.isArray(model) ? model : [model];
+  return list.map((one, i) => {
+    const choice: ModelChoice = typeof one === "string" || "specificationVersion" in one ? { model: one } : one;
+    const beside = i === 0 ? { price, ...(own === undefined ? {} : { limits: own }) } : { price: FREE };
+    const named = typeof choice.model === "string" ? { model: choice.model } : { model: labelOf(choice.model), modelObject: choice.model };
+    return { ...beside, ...choice, ...named };
+  });
+}
+
+type Defined<A> = Omit<A, keyof Checked> &
+  Pick<Checked, "name" | "prompt" | "step"> &
+  DeclaredModel &
+  InstructedDefinition & { readonly tools?: Readonly<Record<string, Tool>> };
+
+/** After the check: the agent in the form that steps and the manifest use. */
+export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<A> {
+  const {
+    instructions,
+    handoffs = [],
+    calls = [],
+    internal,
+    tools,
+    settings: own,
+    model: _model,
+    price: _price,
+    limits: _limits,
+    ...rest
+  } = agent;
+  const [first, ...fallbacks] = modelsOf(agent);
+  const template = typeof instructions === "string" ? instructions.slice(0, limits.TEMPLATE_BYTES_MAX / 4).toWellFormed() : "";
+  const instructed = {
+    instructions,
+    instructed: agent.step === oneRound ? "rounds" : "step",
+    // The router and the dashboard read them there.
+    prompt: { ...agent.prompt, template },
+    roundsMax: agent.roundsMax ?? team.roundsMax ?? limits.ROUNDS_MAX_DEFAULT,
+  };
+  const optional = {
+    [typeof tools === "function" ? "toolsOf" : "tools"]: tools,
+    fallbacks: fallbacks.length === 0 ? undefined : fallbacks,
+    handoffs: handoffs.length === 0 ? undefined : handoffs,
+    calls: calls.length === 0 ? undefined : calls,
+    settings: (own ?? team.settings) && { ...team.settings, ...own },
+    isEntry: agent.name === team.entry || undefined,
+    internal: internal || undefined,
+    holdsText: (team.outputGuardrails?.length ?? 0) > 0 || undefined,
+  };
+  const set = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined));
+  return { ...rest, ...first, ...set, ...(instructions === undefined ? {} : instructed) } as Defined<A>;
+}
+
+/** Mistakes that the schema can't see. */
+export function instructedProblems(
+  team: TeamFields & { readonly agents: readonly Checked[]; readonly routing?: { readonly fallback?: string } },
+): readonly string[] {
+  const byName = new Map(team.agents.map((agent) => [agent.name, agent]));
+  const entry = team.entry === undefined ? undefined : byName.get(team.entry);
+  return [
+    ...(team.entry !== undefined && entry === undefined ? [`entry: the team has no agent "${team.entry}"`] : []),
+    ...(entry?.internal === true ? [`entry: "${entry.name}" is internal, so no message may go to it`] : []),
+    ...(byName.get(team.routing?.fallback ?? "")?.internal === true
+      ? ["routing.fallback: it is internal, so no message may go to it"]
+      : []),
+    ...(team.agents.every(({ internal }) => internal === true) ? ["agents: all are internal, so none could get a message"] : []),
+    ...team.agents.flatMap((agent) => agentProblems(agent, byName).map((problem) => `agent "${agent.name}"${problem}`)),
+  ];
+}
+
+function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): readonly string[] {
+  const { instructions, handoffs = [], calls = [], tools = {}, step } = agent;
+  const problems: string[] = [];
+  const isLoop = step === oneRound;
+  for (const [field, prefix, list] of [
+    ["handoffs", TRANSFER, handoffs],
+    ["calls", ASK, calls],
+  ] as const) {
+    for (const [i, to] of list.entries()) {
+      if (!team.has(to)) problems.push(`, ${field}: the team has no agent "${to}"`);
+      else if (to === agent.name && field === "handoffs") problems.push(`, ${field}: it can't hand off to itself`);
+      else if (list.indexOf(to) < i) problems.push(`, ${field}: "${to}" is listed twice`);
+      else if (isLoop && Object.hasOwn(tools, prefix + to)) problems.push(`, tools: the name "${prefix}${to}" is needed for \`${field}\``);
+      else if (isLoop && (TOOL_PREFIX + prefix + to).length > limits.NAME_LENGTH_MAX)
+        problems.push(`, ${field}: "${to}" is too long for the name of a tool`);
+    }
+  }
+  for (const field of ["calls", "output", "roundsMax"] as const) {
+    if (agent[field] !== undefined && !isLoop) problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);
+  }
+  if (typeof tools === "function" && !isLoop) problems.push(": `tools` can be a function only with `instructions` and no `step`");
+  if (instructions === undefined) return problems;
+  if (agent.prompt.template !== PROMPT) problems.push(": it has `instructions` and `prompt`; remove one of them");
+  if (isLoop && agent.model === undefined)
+    problems.push(': it has no model; give it or the team one, such as `model: "openai:gpt-4.1-mini"`');
+  if (isLoop && typeof tools !== "function")
+    problems.push(
+      ...Object.entries(tools)
+        .flatMap(([name, tool]) => toolProblem(name, tool as Tool, true) ?? [])
+        .map((problem) => `: ${problem}`),
+    );
+  return problems;
+}

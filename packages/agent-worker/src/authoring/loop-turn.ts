@@ -1,0 +1,23 @@
+/** What the loop and the guardrails need of a step's turn, besides what every step has. */
+import type { Dispatch } from "@triad/protocol";
+import type { StepResult, Turn } from "./turn.ts";
+
+export type Message = Pick<Turn, "input" | "files">;
+
+export interface LoopTurn extends Turn {
+  /** An agent has called the task. So its input is no message of a user, and its output goes to none. */
+  readonly isCalled: boolean;
+  /** The step chooses one of an ensemble's answers. */
+  readonly isJudge: boolean;
+  /** Whether this is the check of the task's message, or the first step after it. */
+  readonly admission: Pick<Dispatch, "check" | "checked">;
+  /** The same turn, but `generate` has neither the agent's instructions nor its tools. @param message replaces that of the task */
+  forGuardrails(message?: Message): Turn;
+  /** The step of an agent that has no code of its own. */
+  round(): Promise<StepResult>;
+}
+
+/** What the ready tools need of a turn. */
+export interface MemoryTurn {
+  needsMemory(what: string): void;
+}

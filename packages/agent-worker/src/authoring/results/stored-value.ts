@@ -1,0 +1,151 @@
+/**
+ * Converts the result of an effect to text for the log, and back. Dates, maps, sets, big integers, bytes and undefined are kept. Plain JSON is stored as JSON
+ * text. Anything else is written by devalue, after a prefix that no JSON text begins with.
+ *
+ * - The first start also gets the value read back from its text, so that it sees the same as a later one.
+ * - An object of a class is stored as JSON would store it, by its own fields or its `toJSON`. Such objects are
+ *   mostly responses of libraries, of which little is used.
+ */
+import { parse, stringify } from "devalue";
+import { placeOf, whatIs } from "./place-in-value.ts";
+
+const MARK = "devalue ";
+
+/** Says why a value can't be stored: "order.lines[0].amount is a function". */
+export class UnstorableValue extends Error {
+  override readonly name = "UnstorableValue";
+}
+
+/** Empty for undefined. @throws UnstorableValue */
+export function valueToText(value: unknown, root: string): string {
+  if (value === undefined) return "";
+  try {
+    const copy = new ValueCopy();
+    const plain = copy.of(value, root, false);
+    return copy.isJson ? JSON.stringify(plain) : MARK + stringify(plain, { Buffer: bytesOfBuffer, Error: partsOfError });
+  } catch (cause) {
+    if (cause instanceof UnstorableValue) throw cause;
+    // A getter that throws, or endless nesting.
+    throw new UnstorableValue(`${root} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+  }
+}
+
+export function textToValue(text: string): unknown {
+  if (text === "") return undefined;
+  return text.startsWith(MARK) ? parse(text.slice(MARK.length), { Buffer: bufferOf, Error: errorOf }) : JSON.parse(text);
+}
+
+const bytesOfBuffer = (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString("base64")];
+const bufferOf = ([text]: [string]): Buffer => Buffer.from(text, "base64");
+const partsOfError = (value: unknown): unknown => value instanceof Error && [value.name, String(value.message)];
+function errorOf([name, message]: [string, string]): Error {
+  const error = new Error(message);
+  error.name = name;
+  return error;
+}
+
+/** Types that devalue supports, besides plain lists and objects. */
+function isKnown(value: object): boolean {
+  return (
+    value instanceof Date ||
+    value instanceof URL ||
+    value instanceof URLSearchParams ||
+    value instanceof RegExp ||
+    value instanceof ArrayBuffer ||
+    ArrayBuffer.isView(value) ||
+    value instanceof Error
+  );
+}
+
+/** Copies a value so that only plain lists, plain objects and types that devalue supports are left. */
+class ValueCopy {
+  /** Whether JSON can represent the value exactly. */
+  isJson = true;
+  /** Finished and unfinished copies, so that circular references stay circular. */
+  private readonly copies = new Map<object, unknown>();
+  private readonly open = new Set<object>();
+
+  /** @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may be left out */
+  of(value: unknown, place: string, isOfClass: boolean): unknown {
+    switch (typeof value) {
+      case "string":
+      case "boolean":
+        return value;
+      case "number":
+        if (!Number.isFinite(value) || Object.is(value, -0)) this.isJson = false;
+        return value;
+      case "bigint":
+      case "undefined":
+        this.isJson = false;
+        return value;
+      case "object":
+        return value === null ? null : this.ofObject(value, place, isOfClass);
+      default:
+        throw new UnstorableValue(`${place} is ${whatIs(value)}`);
+    }
+  }
+
+  private ofObject(value: object, place: string, isOfClass: boolean): unknown {
+    const copied = this.copies.get(value);
+    if (copied !== undefined) {
+      if (this.open.has(value)) this.isJson = false;
+      return copied;
+    }
+    if (isKnown(value)) {
+      this.isJson = false;
+      return value;
+    }
+    if ("toJSON" in value && typeof value.toJSON === "function") return this.of(value.toJSON(""), place, true);
+    if (value instanceof Promise) throw new UnstorableValue(`${place} is a promise; await it`);
+    this.open.add(value);
+    const copy = this.filled(value, place, isOfClass);
+    this.open.delete(value);
+    return copy;
+  }
+
+  private filled(value: object, place: string, isOfClass: boolean): unknown {
+    if (Array.isArray(value)) return this.list(value, place, isOfClass);
+    if (value instanceof Map) {
+      this.isJson = false;
+      const copy = this.begun(value, new Map<unknown, unknown>());
+      for (const [key, item] of value)
+        copy.set(this.of(key, `${place} (a key)`, isOfClass), this.of(item, placeOf(place, String(key)), isOfClass));
+      return copy;
+    }
+    if (value instanceof Set) {
+      this.isJson = false;
+      const copy = this.begun(value, new Set<unknown>());
+      for (const item of value) copy.add(this.of(item, `${place} (an element)`, isOfClass));
+      return copy;
+    }
+    const prototype = Object.getPrototypeOf(value) as unknown;
+    const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
+    const copy = this.begun(value, {} as Record<string, unknown>);
+    for (const [name, item] of Object.entries(value)) {
+      if ((isOfClass || !isPlain) && (item === undefined || isLeftOut(item))) continue;
+      const kept = this.of(item, placeOf(place, name), isOfClass || !isPlain);
+      Object.defineProperty(copy, name, { value: kept, enumerable: true, configurable: true, writable: true });
+    }
+    return copy;
+  }
+
+  private list(value: readonly unknown[], place: string, isOfClass: boolean): unknown[] {
+    const copy = this.begun(value, [] as unknown[]);
+    copy.length = value.length;
+    // Holes stay holes.
+    value.forEach((item, i) => {
+      copy[i] = isOfClass && isLeftOut(item) ? null : this.of(item, placeOf(place, i), isOfClass);
+    });
+    if (Object.keys(copy).length < copy.length) this.isJson = false;
+    return copy;
+  }
+
+  private begun<T>(value: object, copy: T): T {
+    this.copies.set(value, copy);
+    return copy;
+  }
+}
+
+function isLeftOut(value: unknown): boolean {
+  return typeof value === "function" || typeof value === "symbol";
+}

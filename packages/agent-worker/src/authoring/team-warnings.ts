@@ -1,0 +1,40 @@
+/** What the author of a valid team may not expect. Said when the team starts. */
+import { type Described, withoutTexts } from "@triad/protocol/meaning";
+import type { AgentDefinition } from "./define.ts";
+import { FREE, isFree, type Price } from "./price.ts";
+
+const NAMES_SHOWN = 10;
+
+type Agent = Described & Partial<Pick<AgentDefinition, "price" | "changes" | "tools">>;
+
+export function teamWarnings({ agents }: { readonly agents: readonly Agent[] }): readonly string[] {
+  return [...textWarnings(agents), ...priceWarnings(agents), ...agents.flatMap(feeWarnings)];
+}
+
+const costs = (price: Price | undefined): boolean => price !== undefined && !isFree(price);
+
+function priceWarnings(agents: readonly Agent[]): readonly string[] {
+  const changes = agents.flatMap((agent) => (costs(agent.price) ? [...(agent.changes ?? [])] : []));
+  const free = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
+  return [...free].map((name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`);
+}
+
+function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
+  const unpriced = Object.entries(costs(price) ? tools : {}).filter(
+    ([tool, { type, execute }]) => type === "provider" && execute === undefined && !Object.hasOwn(price?.usdPerCall ?? {}, tool),
+  );
+  return unpriced.map(
+    ([tool]) =>
+      `the provider runs the tool "${tool}" of agent "${name}", and may bill each call. Set \`price.usdPerCall.${tool}\`, to 0 if it is free`,
+  );
+}
+
+function textWarnings(agents: readonly Described[]): readonly string[] {
+  const names = withoutTexts(agents).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const listed = names.slice(0, NAMES_SHOWN).join(", ") + (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "");
+  return [
+    `these agents have no \`examples\`, so the router gives them no bare texts: ${listed}. ` +
+      "They are reached by name or by skills. To let one get texts, give it `examples`",
+  ];
+}

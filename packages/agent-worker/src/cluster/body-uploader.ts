@@ -1,0 +1,137 @@
+/**
+ * Stores a large output in chunks on the coordinators before its reference is proposed.
+ *
+ * - B4: A chunk is stored when a majority of the coordinators has it on disk. The others get it too if they answer soon.
+ * - B5: An upload is repeated until then, like a proposal. It ends early only if the step was ended (`signal`).
+ * - B6: Coordinators delete chunks without a reference after a grace time. Chunks that were stored longer ago than
+ *   half of it are sent again before the reference is used.
+ */
+import { type BodyRef, limits, pause, splitBody, untilAnswered } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { Bus, Clock } from "../ports.ts";
+import { sha256 } from "../sha256.ts";
+import type { CoordinatorDirectory } from "./coordinator-directory.ts";
+
+/** Stores texts outside the log. */
+export interface BodyUploader {
+  /** Resolves with the reference once the log may use it. Rejects only when `signal` fires. */
+  upload(text: string, signal: AbortSignal): Promise<BodyRef>;
+}
+
+export interface BodyUploaderOptions {
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly directory: CoordinatorDirectory;
+  readonly log: Logger;
+}
+
+/** How long a coordinator may take to write a chunk. After that and the directory's pace, it is asked again. A late confirmation counts too. */
+const WRITE_MS = 1_500;
+/** Extra time for coordinators beyond the majority. They can fetch missing chunks from the others later. */
+const LAGGARDS_MS = 150;
+/** Maximum number of uploads at the same time, because each output is held in memory. */
+const UPLOADS_AT_ONCE = 4;
+
+export class NatsBodyUploader implements BodyUploader {
+  private readonly options: BodyUploaderOptions;
+  private readonly waiting: (() => void)[] = [];
+  private running = 0;
+
+  constructor(options: BodyUploaderOptions) {
+    this.options = options;
+  }
+
+  async upload(text: string, signal: AbortSignal): Promise<BodyRef> {
+    while (this.running >= UPLOADS_AT_ONCE) await new Promise<void>((resolve) => this.waiting.push(resolve));
+    this.running++;
+    try {
+      signal.throwIfAborted();
+      return await this.store(text.toWellFormed(), signal);
+    } finally {
+      this.running--;
+      this.waiting.shift()?.();
+    }
+  }
+
+  private async store(text: string, signal: AbortSignal): Promise<BodyRef> {
+    const { clock } = this.options;
+    const { body, chunks } = splitBody(text, new TextEncoder().encode(text), sha256);
+    const quorum = new Quorum();
+    const askedAtMs = new Map<string, number>();
+    const isDue = ([hash]: readonly [string, Uint8Array]): boolean =>
+      clock.monotonicMs() - (askedAtMs.get(hash) ?? Number.NEGATIVE_INFINITY) >= quorum.graceMs / 2;
+    // Sends only the chunks that are due. Sending all of them again might never end on a slow disk.
+    for (let due = [...chunks]; due.length > 0; due = [...chunks].filter(isDue)) {
+      for (const [hash, bytes] of due) {
+        askedAtMs.set(hash, clock.monotonicMs());
+        await this.storeChunk(hash, bytes, quorum, signal);
+      }
+    }
+    return body;
+  }
+
+  /** B4, B5 */
+  private async storeChunk(hash: string, bytes: Uint8Array, quorum: Quorum, signal: AbortSignal): Promise<void> {
+    const { clock, directory } = this.options;
+    const stored = new Set<string>();
+    const reached = Promise.withResolvers<void>();
+    await untilAnswered<void>({
+      ...{ clock, signal },
+      ask: async () => {
+        const missing = directory.coordinators.filter((id) => !stored.has(id) && !quorum.busy.has(id));
+        const answers = missing.map(async (id) => {
+          const { promise: over, resolve } = Promise.withResolvers<void>();
+          const cancel = clock.schedule(WRITE_MS + directory.paceMs, resolve);
+          quorum.busy.add(id);
+          void this.put(id, hash, bytes, quorum).then((isStored) => {
+            if (isStored) stored.add(id);
+            if (quorum.isReached(stored.size)) reached.resolve();
+            cancel();
+            resolve();
+          });
+          await over;
+          quorum.busy.delete(id);
+        });
+        const all = Promise.all(answers);
+        await Promise.race([all, reached.promise]);
+        if (!quorum.isReached(stored.size)) {
+          await directory.refresh();
+          return { kind: "again" };
+        }
+        await Promise.race([all, pause(clock, LAGGARDS_MS)]);
+        return { kind: "answer", value: undefined };
+      },
+    });
+  }
+
+  /** Returns true if that coordinator now has the chunk on disk. */
+  private async put(id: string, hash: string, bytes: Uint8Array, quorum: Quorum): Promise<boolean> {
+    const { bus, directory } = this.options;
+    try {
+      const answer = await bus.request(directory.subjects.chunk(id), { kind: "chunkPut", hash, bytes }, limits.LATE_ANSWER_MS);
+      if (answer.kind !== "reply" || answer.message.kind !== "chunkStored" || answer.message.hash !== hash) return false;
+      quorum.heard(answer.message);
+      return true;
+    } catch (error) {
+      // An error of the bus counts as silence, so that the upload goes on.
+      this.options.log.error({ error: error instanceof Error ? error.message : String(error) }, "a chunk could not be sent");
+      return false;
+    }
+  }
+}
+
+/** What one upload has learned about the cluster. `busy` holds coordinators that have not answered yet: they are sent no further chunk. */
+class Quorum {
+  readonly busy = new Set<string>();
+  graceMs: number = Number.POSITIVE_INFINITY;
+  private voters = 0;
+
+  heard({ voters, graceMs }: { readonly voters: number; readonly graceMs: number }): void {
+    this.voters = Math.max(this.voters, voters);
+    this.graceMs = Math.min(this.graceMs, graceMs);
+  }
+
+  isReached(count: number): boolean {
+    return this.voters > 0 && count > this.voters / 2;
+  }
+}

@@ -1,0 +1,140 @@
+/** A call of a step that is journaled, and the interface of the journal. */
+
+import {
+  type AnswerRules,
+  type CallOrder,
+  type Dispatch,
+  type EffectIntended,
+  type EffectKind,
+  effectKind,
+  encodeCanonical,
+  type FactsDelta,
+  type KindName,
+  limits,
+  type OnDoubt,
+  type SentRequest,
+  type StoredBody,
+  TriadError,
+} from "@triad/protocol";
+import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
+import type { EffectRecorder } from "../ports.ts";
+import { sha256 } from "../sha256.ts";
+import type { StepBegin } from "./guesses/transient-values.ts";
+import { within } from "./within.ts";
+
+/** A part of a model's input that later calls have too, such as a round. The journal reads each of these objects once. */
+export interface InputPart {
+  readonly value: unknown;
+  /** As in EffectCall. */
+  readonly lasting?: unknown;
+  readonly words?: string;
+  /** The value is compared as it is, without guesses. For example, recorded results are the same in every start. */
+  readonly isExact?: boolean;
+}
+
+export interface EffectCall {
+  readonly kind: KindName;
+  readonly name: string;
+  readonly input: unknown;
+  readonly onDoubt: OnDoubt;
+  /** The author's id for this call, see EffectOptions. */
+  readonly id?: string;
+  /** If set, nothing is called: a person is asked. */
+  readonly question?: string;
+  readonly answer?: AnswerRules;
+  /** If set, nothing is called here: another agent gets this task. */
+  readonly order?: Omit<CallOrder, "task" | "conversation">;
+  /** Text of a question or a prompt. It may be reworded while a step waits. */
+  readonly words?: string;
+  /** All messages for a model, if `words` has only a part of them, or holds them as JSON. */
+  readonly messages?: unknown;
+  /** The part of the input that identifies the call. Default: all of it. */
+  readonly lasting?: unknown;
+  /** If set, these identify a call of a model, in place of `input`, `lasting` and `words`. Only from level 3 on. */
+  readonly parts?: readonly InputPart[];
+  /** What a model gets, as JSON for people. Default: `input`. */
+  readonly sent?: () => unknown;
+  /** For the model of a round: what it was sent last. */
+  readonly request?: () => SentRequest | undefined;
+  readonly approves?: EffectIntended["approves"];
+  /** The model's id for the tool call that this effect runs, or asks about. */
+  readonly toolCall?: string;
+  /** For a tool: what it has changed is recorded with its result, and kept when that is delivered. */
+  readonly facts?: { changes(): FactsDelta | undefined; keep(changes: FactsDelta): void };
+  /** See EffectOptions. */
+  readonly undo?: ((result: never, key: string) => unknown) | undefined;
+  /** See EffectOptions. */
+  readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
+  /** See EffectOptions. */
+  readonly readOnly?: boolean | undefined;
+  /** For a model that gets more than `input` says: whether this answer, recorded in another run, was to the same request. */
+  readonly isAnsweredBy?: (answer: object) => boolean | Promise<boolean>;
+  /** The model gets tools that its provider defines. */
+  readonly hasProviderTools?: boolean;
+  /** For a call with limits: waits until it may be made, or until the signal fires. The returned function frees its place. */
+  readonly place?: ((over: AbortSignal) => Promise<() => void>) | undefined;
+}
+
+/**
+ * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a person. `again`: it starts anew, because a person must be
+ * asked first. `waits`: it starts anew when a called task has ended, a person has answered or a time has come.
+ */
+export type Halt = "parked" | "again" | "waits";
+
+/** The journal, as the calls of a step use it. */
+export interface StepJournal {
+  /** Returns what `invoke` returned, now or in an earlier start. @throws what `invoke` threw, and the journal's own TriadErrors */
+  run(call: EffectCall, invoke: (key: string) => unknown): Promise<unknown>;
+  /** Set in tests, which replace tools and note their calls, also of those that are not recorded. */
+  aroundTool?(
+    use: { readonly name: string; readonly tool: Tool; readonly input: unknown },
+    options: ToolCallOptions,
+    execute: () => unknown,
+  ): unknown;
+  /** Set if the step's result can no longer be trusted or recorded. */
+  readonly broken: TriadError | undefined;
+  readonly log?: { readonly isBudgetSpent: boolean };
+}
+
+export interface JournalPorts {
+  readonly recorder: EffectRecorder;
+  readonly begin: StepBegin;
+  nowMs(): number;
+  readBody(body: StoredBody): Promise<string>;
+  /** @param asks see StepWaits */
+  halt(how: Halt, asks?: readonly number[]): void;
+  /** Writes to the worker's log. */
+  warn(message: string): void;
+}
+
+export function kindOf({ kind, name, question, order }: EffectCall): EffectKind {
+  return effectKind({ kind, name, question, call: order });
+}
+
+const POLICIES: ReadonlySet<string> = new Set<OnDoubt>(["sameKey", "repeat", "ask"]);
+
+export function checkCall(journal: StepJournal, { name, onDoubt, id, question }: EffectCall): void {
+  if (typeof name !== "string" || name === "" || name.length > limits.NAME_LENGTH_MAX) {
+    throw new TriadError("TRIAD_STEP_INVALID", `an effect needs a name of 1 to ${limits.NAME_LENGTH_MAX} characters`);
+  }
+  if (!POLICIES.has(onDoubt))
+    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}": \`onDoubt\` must be one of ${[...POLICIES].join(", ")}`);
+  if (id !== undefined && (typeof id !== "string" || id === "" || id.length > limits.KEY_LENGTH_MAX)) {
+    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}": \`id\` must be a text of 1 to ${limits.KEY_LENGTH_MAX} characters`);
+  }
+  if (question !== undefined && (typeof question !== "string" || question === "" || question.length > limits.QUESTION_LENGTH_MAX)) {
+    throw new TriadError("TRIAD_STEP_INVALID", `a question must be a text of 1 to ${limits.QUESTION_LENGTH_MAX} characters`);
+  }
+  if (within.getStore() === journal)
+    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" is called inside another effect; call it before or after that one`);
+}
+
+/** Stable over attempts, starts and workers. A repetition (`round`) has its own key. */
+export function effectKey({ task, step, member }: Dispatch, n: number, round: number): string {
+  return sha256(encodeCanonical(round === 0 ? { task, step, member, n } : { task, step, member, n, round }));
+}
+
+/** For code that must not run on. */
+export function never(): Promise<never> {
+  return new Promise(() => undefined);
+}

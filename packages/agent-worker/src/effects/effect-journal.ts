@@ -1,0 +1,409 @@
+/**
+ * The effects of one start of a step. Each call is logged before it is made, and its outcome afterwards. A replay gets the recorded outcome, and
+ * nothing is called (docs/effects.md). core/effects finds the record of a call.
+ *
+ * - J1: `invoke` runs only after the intent and all earlier outcomes are in the log. An outcome and the next intent are sent together.
+ * - J2: A call that was cut off by the end of the step may have happened. It stays in doubt.
+ * - J3: A person is asked whether a call was made only when nothing else of the step is running. From then on, none of the agent's code runs.
+ * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their outcomes. When the step has nothing else to do, it is
+ *   suspended. The replay gets the outcomes.
+ * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the order.
+ */
+import { type Dispatch, type EffectOutcome, type StoredBody, TriadError } from "@triad/protocol";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
+import { AttemptEnd, isCalledAgain } from "./attempt-end.ts";
+import { DeliveredResults, type Delivery } from "./delivered-results.ts";
+import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
+import { checkCall, type EffectCall, effectKey, type JournalPorts, kindOf, never, type StepJournal } from "./effect-call.ts";
+import { checkCount } from "./effect-count.ts";
+import { type ReadInput, readInput, settled } from "./effect-input.ts";
+import { EffectLog, type Place } from "./effect-log.ts";
+import { JournalRoom, outcomeOf, refusalOf, usageOf, wasMade } from "./effect-outcome.ts";
+import { checkWords } from "./garbled-words.ts";
+import { HeldFailures } from "./held-failures.ts";
+import { type Ended, invocation, type Returned, type Threw } from "./invocation.ts";
+import { Phase } from "./phase.ts";
+import { ResultQueue } from "./result-queue.ts";
+import { endOfSleep } from "./sleep-end.ts";
+import { StepActivity } from "./step-activity.ts";
+import { errorToRecord, recordToError } from "./thrown-error.ts";
+import { judged } from "./uncertain-outcome.ts";
+import { UndoWork } from "./undo-work.ts";
+
+type Invoke = (key: string) => unknown;
+const NO_LIMITS = (): void => undefined;
+type Returns = Extract<EffectOutcome, { kind: "returned" }>;
+
+export class EffectJournal implements StepJournal {
+  readonly delivered: DeliveredResults;
+  private readonly phase = new Phase();
+  private readonly dispatch: Dispatch;
+  private readonly ports: JournalPorts;
+  private readonly matcher: EffectMatcher;
+  readonly log: EffectLog;
+  private readonly end = new AttemptEnd();
+  private readonly queue: ResultQueue;
+  private readonly activity: StepActivity;
+  private readonly held: HeldFailures;
+  /** The highest effect number of earlier starts. */
+  private readonly recorded: number;
+  private last: number;
+  private readonly calls = new Set<EffectCall>();
+  /** Numbers of calls of agents whose tasks failed. */
+  private readonly failedTasks = new Set<number>();
+  /** Recorded failures that the code has not got yet. */
+  private readonly undelivered = new Set<number>();
+  /** Numbers of the questions and sleeps that this start has reached. */
+  private readonly asks: number[] = [];
+  /** Set if the step starts only to undo what it did. */
+  private readonly undoing: UndoWork | undefined;
+
+  constructor(dispatch: Dispatch, ports: JournalPorts) {
+    const { effects = [], openEffects = [] } = dispatch;
+    this.dispatch = dispatch;
+    this.delivered = new DeliveredResults(dispatch);
+    this.ports = ports;
+    if (dispatch.undoes === true) this.undoing = new UndoWork(dispatch);
+    const records = [...effects.map(this.undoing === undefined ? judged : ({ again: _, ...entry }) => entry), ...openEffects];
+    this.matcher = new EffectMatcher(records);
+    this.queue = new ResultQueue(records, () => this.activity.moved());
+    this.activity = new StepActivity(() => this.queue.isDelivering);
+    this.recorded = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
+    this.last = this.recorded;
+    this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(effects));
+    this.held = new HeldFailures(this.log);
+  }
+
+  get broken(): TriadError | undefined {
+    return this.log.broken;
+  }
+
+  /** Explains why another attempt could only repeat this one, if that is so. */
+  standstill(thrown: unknown): string | undefined {
+    return this.end.standstill(thrown);
+  }
+
+  /** Name of the oldest call that is still running. */
+  get underWay(): string | undefined {
+    const [first] = this.calls;
+    return first?.name;
+  }
+
+  /** The cluster is being told that the step waits for a person. From now on, the step's code must not notice how this start ends. */
+  get isAsking(): boolean {
+    return this.phase.gate !== undefined;
+  }
+
+  /** The step was ended from outside. Calls that wait here are rejected. */
+  abort(reason: unknown): void {
+    this.phase.abort(reason);
+  }
+
+  /** @param undoing null for the effects of the undo itself */
+  async run(call: EffectCall, invoke: Invoke, undoing: UndoWork | null = this.undoing ?? null): Promise<unknown> {
+    checkCall(this, call);
+    const input = readInput(call, this.ports.begin);
+    if (this.phase.isOver) return never();
+    this.end.wentOn(call);
+    this.held.record();
+    if (this.isAsking) await this.phase.gate;
+    if (this.phase.isOver) return never();
+    const { sought } = input;
+    let found = this.matcher.find(sought);
+    if (found === "unsure") {
+      await this.activity.wait("decide");
+      if (this.phase.isOver) return never();
+      found = this.matcher.decide(sought);
+    }
+    this.activity.moved();
+    if (undoing?.isLeftOut(call, invoke, found) === true) return never();
+    if (found === "unsure") {
+      // It does no harm to read twice, so nobody is asked.
+      if (call.readOnly === true) return this.begin(call, input, invoke);
+      if (!sought.isWorded) return this.askWhetherDone(call, input, this.matcher.left);
+      return this.begin(call, settled(input), invoke);
+    }
+    if (found !== "new") this.queue.made(found.n);
+    if (found === "new") {
+      const warning = checkWords(call, this.dispatch, this.end.hasCalled || this.recorded > 0);
+      if (warning !== undefined) this.ports.warn(warning);
+      return this.begin(call, input, invoke);
+    }
+    const { outcome } = found;
+    if (outcome !== undefined && this.undoing !== undefined) return this.replay(found, outcome, call);
+    if (outcome === undefined || isCalledAgain(found, this.dispatch.attempt)) return this.begin(call, input, invoke, found);
+    if (wasMade(outcome) && found.attempt < this.dispatch.attempt) {
+      const later = this.matcher.find(sought);
+      if (typeof later === "string") return this.askWhetherDone(call, input, [found]);
+      this.queue.made(later.n);
+      return later.outcome === undefined ? this.begin(call, input, invoke, later) : this.replay(later, later.outcome, call);
+    }
+    return this.replay(found, outcome, call);
+  }
+
+  /** Undoes what the step did, for a start that does nothing else. @param code the end of its replay */
+  async undo(code: unknown, timeoutMs: number): Promise<void> {
+    await this.undoing?.replayed(code, timeoutMs);
+    await this.activity.wait("ask");
+    await this.undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
+  }
+
+  /** Records a value that the step itself made, before any call that may depend on it. */
+  note<T>(name: string, make: () => T): T {
+    const call = { kind: "note", name, input: null, onDoubt: "sameKey" } as const;
+    const input = readInput(call, this.ports.begin);
+    const found = this.matcher.find(input.sought);
+    if (typeof found !== "string") this.queue.made(found.n);
+    if (typeof found !== "string" && found.outcome?.kind === "returned") return textToValue(found.outcome.value) as T;
+    const place = typeof found === "string" ? this.newPlace(input.sought) : found;
+    const value = make();
+    // The next call waits for both records (J1).
+    void this.log.propose(place, call, input);
+    this.log.record(place.n, outcomeOf({ name }, value), 0);
+    return value;
+  }
+
+  /** The step's code has returned. Stays pending while a person is being asked, because the returned result does not count then. */
+  async returned(): Promise<void> {
+    if (this.isAsking) await this.phase.gate;
+    this.held.record();
+    this.phase.end("returned");
+    await this.queue.end();
+    const note = leftOutNote(this.matcher.left);
+    if (note !== undefined && this.undoing === undefined) this.ports.warn(note);
+  }
+
+  /** The step's code has thrown. Waits for pending calls and starts no new ones. */
+  async threw(): Promise<void> {
+    if (this.isAsking) await this.phase.gate;
+    // The next attempt calls again what had failed, even if this one never got the failure.
+    for (const n of this.undelivered) this.end.failedLate(n);
+    this.phase.end("threw");
+    await this.queue.end();
+    await this.activity.untilNoCalls();
+    await this.queue.end();
+  }
+
+  /** Numbers of the effects that ended the attempt. */
+  endedBy(thrown: unknown): readonly number[] {
+    for (const [n, undo] of this.end.finalOnes(thrown)) this.ports.warn(finalNote(n, undo));
+    const places = this.end.endedBy(thrown);
+    this.held.record(places);
+    return places.filter((n) => !this.held.has(n));
+  }
+
+  /** The called agent had its own attempts. Another attempt of this step would open a new task, which repeats what the failed one had done. */
+  isFinal(again: readonly number[]): boolean {
+    return again.some((n) => this.failedTasks.has(n));
+  }
+
+  private newPlace({ name, inputDigest }: SoughtEffect): Place {
+    return { n: ++this.last, name, inputDigest };
+  }
+
+  private async replay(record: RecordedEffect, outcome: EffectOutcome, call: EffectCall): Promise<unknown> {
+    const { n } = record;
+    const isFailure = outcome.kind === "threw" && !wasMade(outcome);
+    if (isFailure) this.undelivered.add(n);
+    const loading = outcome.kind === "returned" && outcome.body !== undefined ? this.readStored(outcome.body) : undefined;
+    await this.queue.wait(n, false, loading);
+    if (this.phase.isOver) return never();
+    this.undelivered.delete(n);
+    this.delivered.deliver(record, call);
+    if (outcome.kind === "threw") {
+      const error = recordToError(outcome.error);
+      if (isFailure) this.end.failed(n, error, call);
+      if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED") this.failedTasks.add(n);
+      return this.deliverError(error);
+    }
+    const stored = await loading;
+    this.matcher.isGiven(undefined);
+    return this.deliverResult(n, record.seq ?? 0, call, outcome, stored);
+  }
+
+  /** A new result is read from its record too, so that the code gets the same value as in a replay. */
+  private deliverResult(n: number, seq: number, call: EffectCall, { value, facts }: Returns, stored?: string): unknown {
+    this.end.deliversResult(n, call);
+    if (facts !== undefined) call.facts?.keep(facts);
+    const result = call.order === undefined ? textToValue(stored ?? value) : { output: stored, ...(JSON.parse(value) as object) };
+    this.undoing?.deliver(n, seq, result);
+    return result;
+  }
+
+  private deliverError(error: unknown): never {
+    this.end.deliversError(error);
+    this.matcher.isGiven(undefined);
+    throw error;
+  }
+
+  /** If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a failure of the call. */
+  private async readStored(body: StoredBody): Promise<string> {
+    try {
+      return await this.ports.readBody(body);
+    } catch (error) {
+      throw this.break(error instanceof TriadError ? error : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)));
+    }
+  }
+
+  /** @param found what an earlier start recorded about the call */
+  private async begin(call: EffectCall, input: ReadInput, invoke: Invoke, found?: RecordedEffect): Promise<unknown> {
+    if (kindOf(call).endedBy !== "worker") return this.leave(found ?? this.newPlace(input.sought), call, input, found);
+    const asks = found !== undefined && found.outcome === undefined && call.onDoubt === "ask";
+    if (asks) await this.activity.wait("doubt");
+    if (this.phase.isOver) return never();
+    // Before the intent, so that a crash leaves no doubt about a call that only waited.
+    const free = call.place === undefined ? NO_LIMITS : await this.activity.during(this.phase.placeOf(call.place));
+    if (free === undefined) return never();
+    const place = found ?? this.newPlace(input.sought);
+    let ended: Ended | undefined;
+    this.activity.enter();
+    try {
+      const round = asks ? await this.intendAlone(place, call, input) : await this.intend(place, call, input);
+      if (round !== undefined) ended = await this.invoke(call, () => invoke(effectKey(this.dispatch, place.n, round)));
+    } finally {
+      free();
+      this.activity.leave();
+    }
+    if (ended === undefined) return never();
+    if (this.phase.is === "returned")
+      this.ports.warn(`"${call.name}" ended after the step had returned, so the code after it did not run; await every call`);
+    await this.queue.wait(place.n, true);
+    return "error" in ended ? this.failed(place.n, ended, call) : this.succeeded(place.n, ended, call);
+  }
+
+  private succeeded(n: number, { value, serviceMs }: Returned, call: EffectCall): unknown {
+    const outcome = outcomeOf(call, value);
+    const delivery = this.nextDelivery(call);
+    const usage = kindOf(call).work === "model" ? usageOf(value) : {};
+    // A result that can't be stored is recorded as a failure, but the call was made.
+    this.log.record(n, outcome, serviceMs, { ...usage, ...delivery, ...(outcome.kind === "threw" ? { doubt: true } : {}) }, call);
+    if (this.phase.isOver) return never();
+    if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
+    if (n <= this.recorded) this.matcher.isGiven(n);
+    return this.deliverResult(n, delivery.seq, call, outcome);
+  }
+
+  private nextDelivery(call: EffectCall): Required<Delivery> {
+    const delivery = this.delivered.next();
+    if (!this.phase.isOver) this.delivered.deliver(delivery, call);
+    return delivery;
+  }
+
+  /** Waits without a worker (J4). */
+  private async leave(place: Place, call: EffectCall, input: ReadInput, found: RecordedEffect | undefined): Promise<unknown> {
+    const isTask = kindOf(call).endedBy === "task";
+    if (found?.isOpen !== true) {
+      this.activity.enter();
+      try {
+        await this.intend(place, call, input, !isTask);
+      } finally {
+        this.activity.leave();
+      }
+    }
+    if (!isTask) this.asks.push(place.n);
+    const idle = this.activity.wait(isTask ? "await" : "ask");
+    const first = await Promise.race([idle, endOfSleep(call, found?.until)]);
+    if (first === "over") {
+      await this.queue.wait(place.n, true);
+      return this.succeeded(place.n, { value: undefined, serviceMs: 0 }, call);
+    }
+    if (this.phase.isOver) return never();
+    this.phase.end("suspended");
+    this.held.record();
+    await Promise.all(this.log.unrecorded);
+    this.ports.halt("waits", this.asks);
+    return never();
+  }
+
+  private async invoke(call: EffectCall, invoke: () => unknown): Promise<Ended> {
+    this.calls.add(call);
+    this.end.hasCalled = true;
+    try {
+      return await invocation(call, invoke, { journal: this, nowMs: () => this.ports.nowMs(), isAborted: () => this.phase.isAborted });
+    } finally {
+      this.calls.delete(call);
+    }
+  }
+
+  private failed(n: number, { error, serviceMs, isInDoubt }: Threw, call: EffectCall): Promise<never> {
+    if (isInDoubt && call.onDoubt === "ask") {
+      void this.startAgain();
+      return never();
+    }
+    if (isInDoubt && call.onDoubt === "repeat") {
+      // Once the step's code has ended, it can't go on after this failure. The call stays in doubt.
+      if (this.phase.isOver) return never();
+      this.held.hold({ n, error, serviceMs, delivery: this.nextDelivery(call) });
+    } else {
+      const more = { ...this.nextDelivery(call), ...(isInDoubt ? { doubt: true as const } : {}) };
+      this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, more, call);
+    }
+    if (this.phase.isOver) {
+      this.end.failedLate(n);
+      return never();
+    }
+    this.end.failed(n, error, call);
+    return this.deliverError(error);
+  }
+
+  /** The next start finds the effect without an outcome. Its intent then makes the cluster ask a person. */
+  private async startAgain(): Promise<void> {
+    this.phase.end("suspended");
+    this.held.record();
+    await this.activity.untilNoCalls();
+    await Promise.all(this.log.unrecorded);
+    this.ports.halt("again");
+  }
+
+  /** This call may be one that an earlier start made with another input, and nobody can know. A person is asked, as an effect with its own number. */
+  private askWhetherDone(call: EffectCall, input: ReadInput, others: readonly RecordedEffect[]): Promise<unknown> {
+    const question = doubtQuestion(call.name, input.shown(), others);
+    this.ports.warn(
+      `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
+    );
+    return this.begin({ ...call, onDoubt: "ask", question }, settled(input), () => {
+      throw new Error("a question was run as a call");
+    });
+  }
+
+  /** Records the intent of a question while all other calls wait (J3). If the step is parked, they wait for ever. */
+  private intendAlone(place: Place, call: EffectCall, input: ReadInput): Promise<number | undefined> {
+    return this.phase.asking(async () => {
+      await this.phase.unlessAborted(Promise.all(this.log.unrecorded));
+      return this.intend(place, call, input);
+    });
+  }
+
+  /** Records the intent (J1). Returns how many repetitions have given the effect a new key, or undefined if the step waits for a person. */
+  private async intend(place: Place, call: EffectCall, input: ReadInput, more: boolean = false): Promise<number | undefined> {
+    this.phase.throwIfAborted();
+    if (this.log.broken !== undefined) throw this.log.broken;
+    checkCount(place.n, this.dispatch, this.delivered);
+    const order = { after: this.delivered.lastSeq, asks: this.asks, ...(call.undo === undefined ? {} : { undo: true as const }) };
+    const intent = this.log.propose(place, call, input, { ...order, ...(more ? { more } : {}) });
+    const [result] = await this.phase.unlessAborted(Promise.all([intent, ...this.log.unrecorded]));
+    if (this.log.broken !== undefined) throw this.log.broken;
+    this.log.isBudgetSpent ||= result.isBudgetSpent === true;
+    if (result.outcome === "refused") throw this.break(refusalOf(result));
+    if (result.effect?.parked === true) {
+      this.ports.halt("parked");
+      return this.suspend();
+    }
+    // The step belongs to another worker now, or its task has ended. This start is over.
+    if (result.outcome !== "ok" && result.outcome !== "duplicate") {
+      if (this.isAsking) return this.suspend(); // J3: the answer that it waits for a person may have been lost
+      throw new TriadError("TRIAD_CANCELLED", "the cluster ended the step before an effect was called");
+    }
+    return result.effect?.round ?? 0;
+  }
+
+  private suspend(): undefined {
+    this.phase.end("suspended");
+  }
+
+  private break(error: TriadError): TriadError {
+    this.log.broken ??= error;
+    return this.log.broken;
+  }
+}

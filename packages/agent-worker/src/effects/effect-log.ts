@@ -1,0 +1,100 @@
+/** Writes a step's calls to the cluster's log: the intent before a call, and the outcome after it. */
+import { hash } from "node:crypto";
+import {
+  type CommandResult,
+  type Dispatch,
+  type EffectDone,
+  type EffectIntended,
+  type EffectOutcome,
+  idIn,
+  limits,
+  mintId,
+  spaceOf,
+  type TriadError,
+  utf8Length,
+} from "@triad/protocol";
+import type { EffectRecorder } from "../ports.ts";
+import type { EffectCall } from "./effect-call.ts";
+import type { ReadInput } from "./effect-input.ts";
+import { type JournalRoom, refusalOf } from "./effect-outcome.ts";
+import { recordPaid } from "./paid-call.ts";
+import { toRecord } from "./recorded-request.ts";
+import { COMMAND_BYTES } from "./step-command.ts";
+import { isPinned } from "./step-rules.ts";
+
+/** A call's number in the log, recorded or new. */
+export interface Place {
+  readonly n: number;
+  readonly name: string;
+  readonly inputDigest: string;
+}
+
+type IntentOrder = Pick<EffectIntended, "more" | "after" | "asks" | "undo">;
+
+export class EffectLog {
+  /** Why nothing more can be recorded. */
+  broken: TriadError | undefined;
+  /** The cluster has said so with an intent. Other steps may have spent it. */
+  isBudgetSpent = false;
+  /** Outcomes that are not yet acknowledged. */
+  readonly unrecorded: Set<Promise<void>> = new Set();
+  private readonly dispatch: Dispatch;
+  private readonly recorder: EffectRecorder;
+  private readonly room: JournalRoom;
+
+  constructor(dispatch: Dispatch, recorder: EffectRecorder, room: JournalRoom) {
+    this.dispatch = dispatch;
+    this.recorder = recorder;
+    this.room = room;
+  }
+
+  propose({ n, name, inputDigest }: Place, call: EffectCall, { sought, shown }: ReadInput, more: IntentOrder = {}): Promise<CommandResult> {
+    const { task, step, member, fence } = this.dispatch;
+    const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
+    const asks = {
+      // For a question, the input would only repeat it.
+      ...(question === undefined || given !== call.words ? { input: shown() } : {}),
+      ...(question === undefined ? {} : { question }),
+      ...(answer === undefined ? {} : { answer }),
+      ...(approves === undefined ? {} : { approves }),
+      ...more,
+      ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
+      ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),
+      ...(toolCall === undefined ? {} : { toolCall: toolCall.slice(0, limits.KEY_LENGTH_MAX) }),
+      ...(order === undefined ? {} : { call: { ...order, ...this.idsOf(n) }, assign: [] }),
+    };
+    return this.recorder.record(
+      { type: "EffectIntended", task, step, member, fence, n, name, kind, inputDigest, onDoubt, like: sought.like, ...asks },
+      COMMAND_BYTES + utf8Length(JSON.stringify(asks)),
+    );
+  }
+
+  /** Ids for the task that a call opens, in the caller's space. They depend on the fence: if a replay calls again, it opens another task. */
+  private idsOf(n: number): { readonly task: string; readonly conversation: string } {
+    const { task, fence } = this.dispatch;
+    const idOf = (kind: "task" | "conversation"): string =>
+      idIn(
+        spaceOf(task),
+        mintId(kind, () => hash("sha256", `${kind} ${task} ${fence} ${n}`, "buffer")),
+      );
+    return { task: idOf("task"), conversation: idOf("conversation") };
+  }
+
+  record(n: number, outcome: EffectOutcome, serviceMs: number, more: Partial<EffectDone> = {}, call?: EffectCall): void {
+    const { task, step, member, fence } = this.dispatch;
+    const { kept, bytes, isApart } = this.room.take(outcome);
+    const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
+    const done = { task, step, member, fence, n, outcome: kept, serviceMs, ...more, ...(sent && { request: sent.request }) };
+    const recorded = this.recorder
+      .record({ type: "EffectDone", ...done }, COMMAND_BYTES + bytes + (sent?.bytes ?? 0), isApart)
+      .then((result) => {
+        if (result.outcome === "ok") sent?.stored();
+        if (result.outcome === "refused") this.broken ??= refusalOf(result);
+        const { usage, fallback: model } = more;
+        if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")
+          recordPaid(this.dispatch, this.recorder, { usage, model, effect: n });
+        this.unrecorded.delete(recorded);
+      });
+    this.unrecorded.add(recorded);
+  }
+}

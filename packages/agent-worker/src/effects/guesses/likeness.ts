@@ -1,0 +1,77 @@
+/**
+ * The journal's guesses about changed inputs (docs/effects.md, "What Triad guesses"). The journal knows this folder only by `likenessOf`. Programs rely on these
+ * guesses, so they stay. Add no more: a call whose input changes in another way needs an `id`.
+ */
+import type { Json } from "@triad/protocol";
+import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
+import type { EffectCall, InputPart } from "../effect-call.ts";
+import { digestOf, digestOfAll, jsonOf, partDigest } from "../input-digest.ts";
+import { type StepBegin, withoutTransient } from "./transient-values.ts";
+
+/** A sketch uses no more of a text's beginning, and of its end. */
+const SKETCHED_LENGTH = 8_192;
+
+interface Guessed {
+  /** Of the value without what differs between starts. */
+  readonly digest: string;
+  readonly words?: { readonly text: string; readonly particulars: string };
+}
+
+/** Returns the `like` of a call, by which a replay finds its record if the input has changed. @param input the call's input as JSON */
+export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): string {
+  const { name, id, lasting, parts } = call;
+  const { digest, words } =
+    parts === undefined
+      ? guessed(call, lasting === undefined ? input : jsonOf(name, lasting).value, call.words, begin)
+      : joined(parts.map((part) => guessedOnce(call, part, begin)));
+  return likeOf({
+    isIdentified: id !== undefined,
+    digest,
+    version: begin.version,
+    ...(words === undefined ? {} : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
+  });
+}
+
+function guessed({ question }: EffectCall, lasting: Json, words: string | undefined, begin: StepBegin): Guessed {
+  const digest = digestOf(withoutTransient(lasting, begin));
+  if (words === undefined) return { digest };
+  const text = withoutTransient(words, begin) as string;
+  return { digest, words: { text, particulars: digestOf(particularsOf(text, question !== undefined)) } };
+}
+
+/** A part belongs to one start of a step. */
+const ofParts = new WeakMap<InputPart, Guessed>();
+
+function guessedOnce(call: EffectCall, part: InputPart, begin: StepBegin): Guessed {
+  if (part.isExact === true) return { digest: partDigest(call.name, part) };
+  const known = ofParts.get(part) ?? guessed(call, jsonOf(call.name, part.lasting ?? part.value).value, part.words, begin);
+  ofParts.set(part, known);
+  return known;
+}
+
+function joined(parts: readonly Guessed[]): Guessed {
+  const worded = parts.flatMap(({ words }) => words ?? []);
+  const texts = worded.map(({ text }) => text);
+  const first = taken(texts);
+  const last = taken(texts.slice(first.length).reverse()).reverse();
+  const words = { text: [...first, ...last].join("\n"), particulars: digestOfAll(worded.map(({ particulars }) => particulars)) };
+  return { digest: digestOfAll(parts.map(({ digest }) => digest)), words };
+}
+
+/** The first texts, as many as a sketch needs. */
+function taken(texts: readonly string[]): string[] {
+  let length = 0;
+  const end = texts.findIndex((text) => {
+    length += text.length;
+    return length >= SKETCHED_LENGTH;
+  });
+  return texts.slice(0, end === -1 ? texts.length : end + 1);
+}
+
+/** All rounds of a `turn.generate` have the same words. */
+let lastSketched = { text: "", sketch: sketchOf("") };
+
+function sketchOnce(text: string): string {
+  if (lastSketched.text !== text) lastSketched = { text, sketch: sketchOf(text) };
+  return lastSketched.sketch;
+}

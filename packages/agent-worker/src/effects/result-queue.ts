@@ -1,0 +1,90 @@
+/**
+ * Delivers results to a step's code one at a time. After each, the code runs until it waits: one iteration of the event loop. The order is that of ResultOrder, so a
+ * replay takes the same way.
+ */
+import { type DueResult, type RecordedEffect, ResultOrder } from "../core/index.ts";
+
+/** How long a result waits for calls that once came before it. */
+const MOMENT_MS = 100;
+
+interface Waiting extends DueResult {
+  /** A stored result is loaded before it is delivered. */
+  isReady: boolean;
+  readonly go: () => void;
+}
+
+export class ResultQueue {
+  private readonly order: ResultOrder;
+  private readonly waiting: Waiting[] = [];
+  private readonly moved: () => void;
+  private isRunning = false;
+  private isOver = false;
+  /** Ends a pause of the loop. */
+  private wake: () => void = () => undefined;
+
+  /** @param moved called whenever the code gets a result */
+  constructor(records: readonly RecordedEffect[], moved: () => void) {
+    this.order = new ResultOrder(records);
+    this.moved = moved;
+  }
+
+  /** Whether the code is about to get a result. */
+  get isDelivering(): boolean {
+    return this.waiting.length > 0;
+  }
+
+  /** This start has made a recorded call. */
+  made(n: number): void {
+    this.order.made(n);
+    this.wake();
+  }
+
+  /** Resolves when this result is next, or at once if the code has ended. @param ready settles when a recorded result is loaded */
+  async wait(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
+    if (this.isOver) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const one: Waiting = { n, isNew, isReady: ready === undefined, go: resolve };
+    this.waiting.push(one);
+    const loaded = (): void => {
+      one.isReady = true;
+      this.wake();
+    };
+    ready?.then(loaded, loaded);
+    this.wake();
+    if (!this.isRunning) void this.run();
+    await promise;
+  }
+
+  /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */
+  async end(): Promise<void> {
+    this.isOver = true;
+    for (const { go } of this.waiting.splice(0)) go();
+    this.wake();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+
+  private async run(): Promise<void> {
+    this.isRunning = true;
+    while (this.waiting.length > 0) {
+      await new Promise((resolve) => setImmediate(resolve));
+      const next = this.order.next(this.waiting) as Waiting | undefined;
+      if (next?.isReady === true) {
+        this.waiting.splice(this.waiting.indexOf(next), 1);
+        this.order.told(next.n);
+        this.moved();
+        next.go();
+      } else if (this.waiting.length > 0 && !(await this.pause(next === undefined))) this.order.leaveOut();
+    }
+    this.isRunning = false;
+  }
+
+  /** Waits until something changes. Returns false if nothing has, for a moment. */
+  private async pause(isLimited: boolean): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = isLimited ? setTimeout(() => resolve(false), MOMENT_MS) : undefined;
+    this.wake = () => resolve(true);
+    const hasChanged = await promise;
+    clearTimeout(timer);
+    return hasChanged;
+  }
+}

@@ -1,0 +1,121 @@
+/** Selects what a request has of a history: all of it if it fits, else the part that the next summary covers. Pure. */
+import {
+  type Dispatch,
+  limits,
+  openingOf,
+  type Piece,
+  type PromptMessage,
+  partsIn,
+  piecesOf,
+  promptOf,
+  type Selection,
+} from "@triad/protocol";
+import { beginningWithin, countTokens, fits } from "../core/index.ts";
+import type { Entry, History } from "./history.ts";
+
+/** The largest shares of the room. The newest event and a summary always fit together. */
+const EVENT_SHARE = 0.7;
+const SUMMARY_SHARE = 0.25;
+/** The share of the room that a summary leaves as it is. */
+const KEPT_SHARE = 1 / 3;
+
+export interface Fitted {
+  readonly messages: PromptMessage[];
+  readonly selection: Selection;
+  /** The note about the user, if the request has one. */
+  readonly known: string | undefined;
+}
+
+interface Sized {
+  readonly seq: number;
+  readonly tokens: number;
+}
+
+type Asker = Pick<Dispatch, "agent" | "task" | "called" | "userFacts">;
+
+/** @param room the tokens that the history may have */
+export function fitted(history: History, asker: Asker, model: string | undefined, room: number): Fitted {
+  const { selection, pieces, known, opening } = measured(history, asker, model, room);
+  const summaryUpTo = toSumUp(pieces, room, countTokens(opening.join()));
+  if (summaryUpTo === undefined) return { messages: promptOf(opening, pieces, {}), selection, known };
+  // Without the user's facts, because the summary stays in a conversation that other people may share.
+  const messages = promptOf(openingOf(undefined, history.summary, selection), pieces, { summaryUpTo });
+  return { messages, selection: { ...selection, summaryUpTo }, known: undefined };
+}
+
+/** For a step that writes no summaries: the newest events that fit. */
+export function newest(history: History, asker: Asker, model: string | undefined, room: number): PromptMessage[] {
+  const { selection, pieces, known, opening } = measured(history, asker, model, room);
+  const first = tooOld(pieces, room - countTokens(opening.join()));
+  return promptOf(first === 0 ? opening : openingOf(known, history.summary, { ...selection, isCut: true }), pieces.slice(first), {});
+}
+
+function measured(
+  { entries, summary, isCut }: History,
+  { agent, task, called, userFacts }: Asker,
+  model: string | undefined,
+  room: number,
+) {
+  const [tokensMax, openingMax] = [Math.floor(room * EVENT_SHARE), Math.floor(room * SUMMARY_SHARE)];
+  const cuts = [
+    ...entries.filter(({ tokens }) => tokens > tokensMax).map((entry) => [entry.seq, lengthOfEach(entry, tokensMax)] as const),
+    ...(summary === undefined || fits(summary.text, openingMax) ? [] : [[summary.seq, lengthWithin(summary.text, openingMax)] as const]),
+  ];
+  const selection: Selection = {
+    ...{ agent, model, from: entries[0]?.seq ?? 1, to: entries.at(-1)?.seq ?? 0 },
+    ...(called === true ? { called: task } : {}),
+    ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
+    ...(isCut ? { isCut } : {}),
+  };
+  const sizes = new Map(entries.map(({ seq, tokens }) => [seq, Math.min(tokens, tokensMax)]));
+  const pieces: readonly (Piece & Sized)[] = piecesOf(entries, selection).map((piece) => ({ ...piece, tokens: sizes.get(piece.seq) ?? 0 }));
+  const known = knownOf(userFacts, openingMax);
+  return { selection, pieces, known, opening: openingOf(known, summary, selection) };
+}
+
+const missing = (count: number): string => `… [${count} more characters are not shown]`;
+
+function lengthWithin(text: string, tokensMax: number): number {
+  return fits(text, tokensMax) ? text.length : beginningWithin(text, tokensMax, missing).lastIndexOf("… [");
+}
+
+/** The texts of an event share its room. A short one takes nothing from the others. */
+function lengthOfEach({ messages }: Entry, tokensMax: number): number {
+  const texts = [
+    ...[...partsIn(messages, "text"), ...partsIn(messages, "note")].map(({ text }) => text),
+    ...partsIn(messages, "tool-call").map(({ input }) => JSON.stringify(input)),
+    ...partsIn(messages, "tool-result").map(({ output }) => JSON.stringify(output.value ?? null)),
+  ];
+  const long = texts.filter((text) => !fits(text, tokensMax / texts.length));
+  const left = texts.reduce((tokens, text) => tokens - (long.includes(text) ? 0 : countTokens(text)), tokensMax);
+  return Math.min(Number.MAX_SAFE_INTEGER, ...long.map((text) => lengthWithin(text, Math.floor(left / long.length))));
+}
+
+function knownOf(userFacts: Dispatch["userFacts"] = {}, tokensMax: number): string | undefined {
+  const names = Object.keys(userFacts).sort();
+  if (names.length === 0) return undefined;
+  const facts = Object.fromEntries(names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]));
+  const text = `What is remembered about this user: ${JSON.stringify(facts)}`;
+  return fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, missing);
+}
+
+/** How many of the oldest pieces must go so that the others fit. The newest one always stays. */
+export function tooOld(pieces: readonly Sized[], tokensMax: number): number {
+  let room = tokensMax;
+  const last = pieces.findLastIndex(({ tokens }) => {
+    room -= tokens;
+    return room < 0;
+  });
+  return Math.max(0, Math.min(pieces.length - 1, last + 1));
+}
+
+/**
+ * The first event that the next summary does not cover, or undefined if none is needed. An agent with a small window needs several summaries for what a larger one
+ * has left.
+ */
+export function toSumUp(pieces: readonly Sized[], room: number, opening: number): number | undefined {
+  if (pieces.reduce((sum, { tokens }) => sum + tokens, opening) <= room) return undefined;
+  const readable = pieces.length - tooOld(pieces.toReversed(), room - opening);
+  const covered = Math.min(tooOld(pieces, room * KEPT_SHARE), readable);
+  return covered === 0 ? undefined : pieces[covered]?.seq;
+}

@@ -1,0 +1,16 @@
+/** What a round needs of its step. */
+import type { Dispatch } from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { Turn } from "../authoring/turn.ts";
+import type { GenerationPorts } from "../models/call-model.ts";
+import type { History } from "./history.ts";
+
+export interface RoundPorts {
+  readonly turn: Turn;
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly team: ReadonlyMap<string, AgentDefinition>;
+  readonly generation: GenerationPorts;
+  instructions(): Promise<string>;
+  history(): Promise<History>;
+}

@@ -1,0 +1,121 @@
+/** A model is a `LanguageModelV4` of the AI SDK. A request and an answer have their own forms too, because the log stores them and the scripts of tests get them. */
+
+import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
+import { type Json, TriadError } from "@triad/protocol";
+import type { ModelSettings } from "./authoring/instructed-agent.ts";
+import type { TokenCounts } from "./authoring/price.ts";
+
+/** A tool that the model may ask for. Whoever asked the model calls it. */
+export interface ToolSpec {
+  readonly name: string;
+  readonly description: string;
+  /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
+  readonly inputSchema: unknown;
+  /** Other options of an AI SDK tool that go to its provider, by the SDK's names. For a tool that the provider defines: all of them. */
+  readonly more?: Readonly<Record<string, unknown>>;
+}
+
+export interface ToolCall {
+  readonly id: string;
+  readonly name: string;
+  readonly input: Json;
+  /** What the model sent, if the tool's schema makes values of it that JSON can't hold. */
+  readonly sent?: Json;
+  /** Why the call can't be made: no such tool, or invalid input. */
+  readonly problem?: string;
+}
+
+/** An earlier round: what the model said, which tools it asked for, and their results in the same order. */
+export interface ToolRound {
+  readonly text: string;
+  readonly calls: readonly ToolCall[];
+  readonly results: readonly Json[];
+  /** Indexes of the results that are errors. */
+  readonly failed?: readonly number[];
+  /** Results in the form that their tools want the model to see, in the AI SDK's format. Null: use the result itself. */
+  readonly outputs?: readonly Json[];
+  /** The parts of the model's answer, see ModelAnswer. */
+  readonly parts?: Json;
+  /** The message to the model after an answer that could not be used. */
+  readonly reply?: string;
+}
+
+export interface ModelRequest extends ModelSettings {
+  readonly prompt: string;
+  readonly system?: string;
+  /** Key under which a replay model finds its recorded answer. */
+  readonly key: string;
+  /** The same if the call is repeated, so that an endpoint that supports it does not do the work twice. */
+  readonly idempotencyKey?: string;
+  readonly tools?: readonly ToolSpec[];
+  /** The last of `messages` asks for an answer that fits, after one in words. */
+  readonly isAskedAgain?: boolean;
+  /** The model must answer now, without calling tools. */
+  readonly toolsOver?: boolean;
+  /** Schema of the answer: a zod schema or another Standard Schema. The system prompt describes it in words as well. */
+  readonly schema?: unknown;
+  /** The conversation in the AI SDK's format, instead of a prompt. `prompt` is then its last text. */
+  readonly messages?: readonly Json[];
+  /** Earlier rounds of this request, oldest first. */
+  readonly rounds?: readonly ToolRound[];
+}
+
+export interface ModelAnswer extends TokenCounts {
+  readonly text: string;
+  /** Tools that the model wants called before it continues. */
+  readonly calls?: readonly ToolCall[];
+  /** The full answer in the AI SDK's format. Set if the provider sent more than text and calls, such as reasoning or signatures, which it expects back. */
+  readonly parts?: Json;
+  /** The pages and documents that the model has used. */
+  readonly sources?: readonly Json[];
+  /** The provider is still at work with its own tools. It goes on when it gets this answer back. */
+  readonly isPaused?: true;
+  /** Absent if the model finished its answer. */
+  readonly cutShort?: CutShort;
+}
+
+/** Why the answer is incomplete: it reached the token limit, or the provider withheld the rest. */
+export type CutShort = "length" | "filter";
+
+/** Returns one vector for each text. @throws TriadError TRIAD_MODEL_FAILED */
+export type Embed = (
+  texts: readonly string[],
+  idempotencyKey: string,
+  signal: AbortSignal,
+) => Promise<{ readonly vectors: readonly Float32Array[]; readonly tokensIn: number; readonly tokensOut: number }>;
+
+export interface Model {
+  /** Provider and model name, for metrics and messages. */
+  readonly label: string;
+  /** Its calls reject with TRIAD_MODEL_FAILED or TRIAD_REPLAY_MISS. */
+  readonly sdk: LanguageModelV4;
+  /** Absent if the model has no vectors. */
+  readonly embed?: Embed;
+  /** It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut by `shownResults`. */
+  readonly findsByResults?: true;
+}
+
+/** What Triad asks a model. */
+export interface Asked {
+  readonly request: ModelRequest;
+  /** The same request as feature level 3 made it, for recorded answers. Only the loop has one. */
+  readonly released?: (() => ModelRequest) | undefined;
+  /** Triad has made all messages of the request, so they need no check. */
+  readonly isBuilt?: true;
+  /** Gets the text of the answer while it arrives. */
+  readonly onText?: ((piece: string) => void) | undefined;
+}
+
+/** `asked` is absent if an author's code calls the model through the AI SDK. Providers pass over it. */
+export interface CallOptions extends LanguageModelV4CallOptions {
+  readonly asked?: () => Asked;
+}
+
+/** A model that has only vectors. */
+export function embeddingModel(label: string, embed: Embed): Model {
+  const answersNothing = async (): Promise<never> => {
+    throw new TriadError("TRIAD_MODEL_FAILED", `${label} is an embedding model, which gives no answers`, { retryable: false });
+  };
+  const about = { specificationVersion: "v4", provider: "triad", modelId: label, supportedUrls: {} } as const;
+  return { label, sdk: { ...about, doGenerate: answersNothing, doStream: answersNothing }, embed };
+}

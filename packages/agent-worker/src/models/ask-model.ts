@@ -1,0 +1,105 @@
+/**
+ * Makes one counted call of a model: checks the budget, adds up the cost, and waits while the endpoint refuses calls for their rate. Runs inside an effect, so
+ * a recorded answer is never paid again. generate.ts and recorded-model.ts decide what to ask.
+ */
+import { TriadError } from "@triad/protocol";
+import { costOf, feesOf, isFree, missingPrice, type Price, type TokenCounts } from "../authoring/price.ts";
+import type { ModelCall } from "../ports.ts";
+import type { ToolPorts } from "../tools/tool-call.ts";
+import { CallMeter } from "./call-meter.ts";
+import { type OverloadPorts, waitOutOverload } from "./overload-wait.ts";
+import { type ShownFiles, shownFiles } from "./shown-files.ts";
+
+export interface Spent {
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+}
+
+export interface ModelPorts extends OverloadPorts, ToolPorts {
+  readonly price: Price;
+  readonly wholeFile: ShownFiles["whole"];
+  /** Whether the log identifies a call by the digests of its parts. If not, an earlier release began the step or may go on with it. */
+  readonly identifiesByParts: boolean;
+  /** What is left of the task's budget at this moment. Undefined if there is no budget. */
+  budgetLeftUsd(): number | undefined;
+  nowMs(): number;
+  modelCalled(call: ModelCall): void;
+  /** Adds the cost of an answer to the step, even if an earlier start paid for it. */
+  spend(spent: Spent): void;
+  /** Counts a call that has no answer to record. */
+  paidApart(model: string, spent: Spent): void;
+  /** Marks the step as waiting for this model until the returned function is called. */
+  waitFor(label: string): () => void;
+}
+
+/**
+ * Refuses a call if the task's budget is spent. A running call is never cut off, because its cost is known only at its end. The check is part of the effect, so
+ * that its result is recorded: it depends on which parallel calls have ended, and a replay must take the same path. Free models are always allowed.
+ */
+export function checkBudget({ budgetLeftUsd: left, price, effects }: ModelPorts): void {
+  const budgetLeftUsd = effects.log?.isBudgetSpent === true ? 0 : left();
+  if (budgetLeftUsd === undefined || isFree(price) || budgetLeftUsd > 0) return;
+  const message = "the task's budget is spent, so the model was not called";
+  throw new TriadError("TRIAD_BUDGET_EXCEEDED", message, { leftUsd: 0 });
+}
+
+const NOTHING: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+
+/** What the adapters' answers may have of what a model wrote. */
+interface Written extends TokenCounts {
+  readonly text?: unknown;
+  readonly calls?: unknown;
+  readonly content?: unknown;
+  readonly parts?: unknown;
+}
+
+/** What each price was found to lack. A thread says it once. */
+const warned = new WeakMap<Price, Set<string>>();
+
+function warnOfPrice(label: string, counts: TokenCounts, { price, warn }: ModelPorts): void {
+  const missing = missingPrice(counts, price);
+  const known = warned.get(price) ?? new Set();
+  if (missing === undefined || known.has(missing)) return;
+  warned.set(price, known.add(missing));
+  warn(`${label} uses its cache, but \`price\` has no \`${missing}\`; these tokens count at the price of ordinary input`);
+}
+
+/**
+ * Asks until there is an answer, and adds its cost. If a model has a price and its provider sends no usage, the tokens are estimated.
+ * @param line name of the queue in which calls wait for this model. Two endpoints may have models with the same label.
+ * @throws what `ask` throws
+ */
+export async function askCounted<T extends Written>(
+  label: string,
+  ask: (meter: CallMeter) => Promise<T>,
+  ports: ModelPorts,
+  line: string = label,
+): Promise<T & Spent> {
+  const once = async (): Promise<T & Spent> => {
+    const startedAtMs = ports.nowMs();
+    const arrived = ports.waitFor(label);
+    const called = (ok: boolean, spent: Spent): void =>
+      ports.modelCalled({ model: label, ok, ...spent, seconds: (ports.nowMs() - startedAtMs) / 1000 });
+    const meter = new CallMeter();
+    try {
+      const given = await shownFiles.run({ whole: ports.wholeFile, warn: ports.warn }, ask, meter);
+      const isUntold = given.tokensIn + given.tokensOut === 0 && !isFree(ports.price);
+      const answer = isUntold ? { ...given, ...meter.estimate([given.text, given.calls, given.content]) } : given;
+      const { tokensIn, tokensOut } = answer;
+      const costUsd = costOf(answer, ports.price) + feesOf(given.content ?? given.parts, ports.price);
+      warnOfPrice(label, answer, ports);
+      called(true, { tokensIn, tokensOut, costUsd });
+      return { ...answer, costUsd };
+    } catch (error) {
+      const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
+      const spent = counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
+      if (counts !== undefined) ports.paidApart(line, spent);
+      called(false, spent);
+      throw error;
+    } finally {
+      arrived();
+    }
+  };
+  return waitOutOverload(line, once, ports);
+}

@@ -1,0 +1,141 @@
+/**
+ * Wraps a model of the AI SDK so that each call is an effect. The SDK's loops, typed outputs and agents can use it, and a replay of the step gets the
+ * recorded answers. Imports only types of the SDK, so that the SDK is not loaded before a model is used.
+ *
+ * - Text of a stream is passed on as it arrives. Tool calls and the end are held back until the answer is recorded. Otherwise a tool could ask a person first:
+ *   the step would start again, ask the model anew, and perhaps get another answer.
+ * - An answer is recorded even if nobody reads its stream to the end, because it has been paid for.
+ */
+import type {
+  LanguageModelV4,
+  LanguageModelV4CallOptions,
+  LanguageModelV4GenerateResult,
+  LanguageModelV4StreamPart,
+} from "@ai-sdk/provider";
+import type { TokenCounts } from "../authoring/price.ts";
+import { withoutThoughts } from "../core/index.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import type { Model } from "../model.ts";
+import { withoutFence } from "../tools/typed-answer.ts";
+import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
+import type { CallMeter } from "./call-meter.ts";
+import { jsonTextOf } from "./given-messages.ts";
+import { firstAnswer, type ListedModel } from "./model-list.ts";
+import { withinBudget } from "./prompt-results.ts";
+import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
+import { AnswerStream, collect, streamPartsOf } from "./stream-answer.ts";
+import { shortDigest } from "./tool-size.ts";
+
+const NAME = "model";
+
+export interface RecordedModelPorts extends ModelPorts {
+  /** Shown to people and recorded: the provider and the model's name. */
+  readonly label: string;
+  /** Token budget of the whole request. */
+  readonly promptTokens: number;
+  readonly prompts: SdkPrompts;
+  readonly models: readonly ListedModel[];
+  /** Loads a model on first use. @throws TriadError */
+  load(model: ListedModel): Promise<Model>;
+  /** Called with each answer, also with those of earlier starts. */
+  answered(answer: LanguageModelV4GenerateResult): void;
+  /** @throws the error of a tool that must end the step */
+  checkTools(): void;
+}
+
+/** The recorded form: what people read on the page, and what the SDK needs again. */
+type Answer = LanguageModelV4GenerateResult & Spent;
+
+export function recordedModel(
+  about: Pick<LanguageModelV4, "provider" | "modelId" | "supportedUrls">,
+  ports: RecordedModelPorts,
+): LanguageModelV4 {
+  return {
+    specificationVersion: "v4",
+    ...about,
+    doGenerate: async (options) => {
+      return answered(options, ports, async (model, given) => {
+        const answer = await model.doGenerate(given);
+        const spoken = (text: string): string => (isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text));
+        return { ...answer, content: answer.content.map((part) => (part.type === "text" ? { ...part, text: spoken(part.text) } : part)) };
+      });
+    },
+    doStream: async (options) => {
+      const out = new AnswerStream();
+      let isLive = false;
+      const answer = answered(options, ports, async (model, given, came) => {
+        isLive = true;
+        const { stream } = await model.doStream(given);
+        return collect(watched(stream, came), out, isTyped(given));
+      });
+      answer.then(
+        (recorded) => out.end(isLive ? [] : streamPartsOf(recorded)),
+        (error: unknown) => out.fail(error),
+      );
+      return { stream: out.stream };
+    },
+  };
+}
+
+const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean => responseFormat?.type === "json";
+
+/** Hears of each part of a stream, with its text. */
+type Came = (text: string) => void;
+type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions, came: Came) => Promise<LanguageModelV4GenerateResult>;
+
+async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, came: Came): AsyncGenerator<LanguageModelV4StreamPart> {
+  for await (const part of stream) {
+    came("delta" in part ? part.delta : "");
+    yield part;
+  }
+}
+
+async function answered(options: LanguageModelV4CallOptions, given: RecordedModelPorts, ask: Ask): Promise<Answer> {
+  given.checkTools();
+  const read = given.prompts.read(options, given.promptTokens);
+  const { tools = [] } = options;
+  // The input has only the names of the tools.
+  const setupOf = (): { readonly setup?: string } => (tools.length === 0 ? {} : { setup: shortDigest(tools) });
+  const call: EffectCall = {
+    ...callOf(options, read, given),
+    hasProviderTools: tools.some(({ type }) => type === "provider"),
+    isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === setupOf().setup,
+  };
+  const answer = (await given.effects.run(call, (key) =>
+    firstAnswer(given.models, given, async (model, ports, began) => {
+      const headers = { ...options.headers, "idempotency-key": key };
+      const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
+      const once = async (meter: CallMeter): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
+        const loaded = await ports.load(model);
+        const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
+        const came: Came = (text) => {
+          began();
+          meter.heard(text);
+        };
+        meter.sent([prompt, options.tools], abortSignal);
+        const { request: _request, response, ...said } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, came);
+        const { headers: _headers, body: _body, ...about } = response ?? {};
+        const { inputTokens, outputTokens } = said.usage;
+        const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
+        return { ...said, response: about, tokensIn, tokensOut: outputTokens.total ?? 0, tokensInCached, tokensInCacheWrite };
+      };
+      const label = model.declared ?? ports.label;
+      return { ...(await askCounted(label, once, ports)), ...setupOf(), ...(label === ports.label ? {} : { fallback: label }) };
+    }),
+  )) as Answer;
+  given.spend(answer);
+  given.answered(answer);
+  return answer;
+}
+
+/** The parts of a call that identify it. Headers and signals are left out, and tools are represented by their names. */
+function callOf(options: LanguageModelV4CallOptions, read: ReadPrompt, ports: RecordedModelPorts): EffectCall {
+  const { prompt: _prompt, tools, headers: _headers, abortSignal: _signal, includeRawChunks: _raw, ...settings } = options;
+  const names = tools === undefined ? {} : { tools: tools.map(({ name }) => name) };
+  const inputOf = (prompt: unknown): object => ({ model: ports.label, prompt, ...settings, ...names });
+  const call = { kind: "model", name: NAME, sent: () => inputOf(read.fittedAsJson()), onDoubt: "sameKey" } as const;
+  if (ports.identifiesByParts) return { ...call, input: null, parts: [{ value: inputOf(null) }, ...read.parts], messages: read.garbled };
+  const text = jsonTextOf(withinBudget(options, ports.promptTokens).prompt);
+  const messages = JSON.parse(text) as unknown;
+  return { ...call, input: inputOf(messages), words: text, messages };
+}

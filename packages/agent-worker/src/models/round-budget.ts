@@ -1,0 +1,149 @@
+/**
+ * Fits the rounds of a tool loop into a request. Each round is counted and cut once. Pure.
+ *
+ * - B1: A request only grows until it no longer fits. So a provider's cache serves all of it but the newest round.
+ * - B2: Then one cut frees much room: the newest rounds stay, older ones keep the beginning of their results, and the oldest are left out.
+ * - B3: The cuts follow from the rounds alone, so every start of a step makes the same ones.
+ * - B4: A model imitates its earlier calls. So arguments are shortened only if their round does not fit by itself.
+ */
+import { beginningWithin, countTokens, fits } from "../core/index.ts";
+import { briefResults, shownResults, tokensShown } from "./shown-text.ts";
+import type { Told } from "./told-output.ts";
+
+/** The share of the room for the rounds that a cut leaves as they are. */
+const WHOLE_SHARE = 1 / 3;
+/** The share of the room that is used after a cut. */
+const KEPT_SHARE = 0.6;
+/** The share that older rounds get even beside a very large one. */
+const OLDER_SHARE = 1 / 8;
+/** The least room for rounds, however long the rest of the request is. Without it, a model would forget each call at once. */
+const ROOM_SHARE_MIN = 1 / 4;
+/** What a provider puts around a call and its result. */
+const CALL_TOKENS = 40;
+/** For the note about rounds that are left out. */
+const NOTE_TOKENS = 16;
+
+/** A part of a model's answer, in the AI SDK's format. */
+export interface SaidPart {
+  readonly type: string;
+  readonly text?: string;
+  readonly toolName?: string;
+  readonly toolCallId?: string;
+  readonly input?: unknown;
+}
+
+export interface SizedRound {
+  /** The tokens of the model's answer. */
+  readonly said: number;
+  readonly results: readonly Told[];
+}
+
+export interface PlacedRound {
+  /** The same object in each request. */
+  readonly round: SizedRound;
+  /** The tokens of all that is never cut, up to the next round. */
+  readonly fixed: number;
+  /** Each result may take a quarter of this. */
+  readonly resultTokens: number;
+}
+
+/** What the model gets of a round. It is the same object until the round is cut. */
+export interface ShownRound {
+  /** The same objects where a result is shown in full. */
+  readonly results: readonly Told[];
+  /** Set if the model's answer is too long. See `saidWithin`. */
+  readonly saidMax?: number;
+  readonly tokens: number;
+}
+
+/** Returns undefined for each round that is left out. @param tokensMax for the whole request */
+export function shownRounds(placed: readonly PlacedRound[], tokensMax: number): readonly (ShownRound | undefined)[] {
+  const shown: (ShownRound | undefined)[] = [];
+  let tokens = 0;
+  for (const { round, fixed, resultTokens } of placed) {
+    const room = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
+    const newest = once(round, `${room} ${resultTokens}`, () => firstShown(round, room, resultTokens));
+    shown.push(newest);
+    tokens += newest.tokens;
+    if (tokens > room) tokens = cut(shown, placed, room);
+  }
+  const first = shown.findIndex((round) => round !== undefined && round.results.length > 0);
+  const missing = shown.findIndex((round) => round !== undefined);
+  if (missing > 0 && first !== -1) shown[first] = noted(shown[first] as ShownRound, missing);
+  return shown;
+}
+
+/** B2. Returns the tokens that are left. */
+function cut(shown: (ShownRound | undefined)[], placed: readonly PlacedRound[], room: number): number {
+  let tokens = shown.at(-1)?.tokens ?? 0;
+  const keptMax = Math.min(room, Math.max(room * KEPT_SHARE, tokens + room * OLDER_SHARE));
+  let staysWhole = true;
+  for (let i = shown.length - 2; shown[i] !== undefined; i--) {
+    const [before, { round }] = [shown[i] as ShownRound, placed[i] as PlacedRound];
+    staysWhole &&= tokens + before.tokens <= room * WHOLE_SHARE;
+    const after = staysWhole
+      ? before
+      : once(round, `brief ${before.saidMax}`, () => sized(round, briefResults(round.results), before.saidMax));
+    if (tokens + after.tokens > keptMax) {
+      shown.fill(undefined, 0, i + 1);
+      break;
+    }
+    shown[i] = after;
+    tokens += after.tokens;
+  }
+  return tokens;
+}
+
+function firstShown(round: SizedRound, room: number, resultTokens: number): ShownRound {
+  const usual = sized(round, shownResults(round.results, resultTokens));
+  if (usual.tokens <= room) return usual;
+  const saidMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
+  // Each result has a beginning, even when the others have used the budget up.
+  const least = sized(round, briefResults(round.results), saidMax).tokens;
+  return sized(round, shownResults(round.results, Math.max(0, Math.min(resultTokens, room - least))), saidMax);
+}
+
+function sized({ said }: SizedRound, results: readonly Told[], saidMax?: number): ShownRound {
+  const tokens = results.reduce((sum, result) => sum + tokensShown(result), saidMax ?? said);
+  return { results, tokens, ...(saidMax === undefined ? {} : { saidMax }) };
+}
+
+/** The note is a part of a result, because some providers refuse two messages of the same role in a row. */
+function noted(shown: ShownRound, missing: number): ShownRound {
+  return once(shown, `after ${missing}`, () => {
+    const [{ text, files }, ...others] = shown.results as readonly [Told, ...Told[]];
+    return { ...shown, results: [{ text: `[Earlier rounds (${missing}) are no longer shown.]\n${text}`, files }, ...others] };
+  });
+}
+
+const versions = new WeakMap<object, Map<string, ShownRound>>();
+
+function once(of: object, name: string, make: () => ShownRound): ShownRound {
+  const known = versions.get(of) ?? new Map<string, ShownRound>();
+  const version = known.get(name) ?? make();
+  versions.set(of, known.set(name, version));
+  return version;
+}
+
+const textOf = ({ type, text = "", input }: SaidPart): string => (type === "tool-call" ? (JSON.stringify(input) ?? "") : text);
+
+const tokensAround = ({ type, toolName, toolCallId }: SaidPart): number =>
+  type === "tool-call" ? CALL_TOKENS + countTokens(`${toolName} ${toolCallId} ${toolCallId}`) : 0;
+
+/** The size of a text, of reasoning, or of a tool call with its arguments. */
+export const tokensSaid = (part: SaidPart): number => countTokens(textOf(part)) + tokensAround(part);
+
+/** Shortens the texts and arguments of an answer. Reasoning stays, because providers check it against its signature. */
+export function saidWithin<T extends SaidPart>(parts: readonly T[], tokensMax: number): T[] {
+  const isCut = ({ type }: SaidPart): boolean => type === "text" || type === "tool-call";
+  const fixed = parts.reduce((sum, part) => sum + (isCut(part) ? tokensAround(part) : tokensSaid(part)), 0);
+  const each = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isCut).length));
+  const note = (missing: number): string => `\n[${missing} more characters are no longer shown.]`;
+  return parts.map((part) => {
+    const text = textOf(part);
+    if (!isCut(part) || fits(text, each)) return part;
+    if (part.type === "text") return { ...part, text: beginningWithin(text, each, note) };
+    // Arguments must stay an object. As a text in it, their quotes take twice the tokens.
+    return { ...part, input: { beginning: beginningWithin(text, Math.floor(each / 2), note) } };
+  });
+}

@@ -1,0 +1,184 @@
+/** Passes a model's stream on and collects it into one answer for the record. */
+import type {
+  LanguageModelV4Content,
+  LanguageModelV4GenerateResult,
+  LanguageModelV4Reasoning,
+  LanguageModelV4StreamPart,
+  LanguageModelV4Text,
+} from "@ai-sdk/provider";
+import { ThoughtFilter } from "../core/index.ts";
+import { withoutFence } from "../tools/typed-answer.ts";
+
+type Part = LanguageModelV4StreamPart;
+
+/** Parts that may be passed on before the answer is recorded. */
+const EARLY = /^(stream-start|response-metadata|text|reasoning|tool-input|source|ping|raw)/;
+
+/** Never waits for its reader. */
+export class AnswerStream {
+  readonly stream: ReadableStream<Part>;
+  private controller: ReadableStreamDefaultController<Part> | undefined;
+  private readonly held: Part[] = [];
+
+  constructor() {
+    this.stream = new ReadableStream<Part>({
+      start: (controller) => {
+        this.controller = controller;
+      },
+      cancel: () => {
+        this.controller = undefined;
+      },
+    });
+  }
+
+  /** After the first part that must wait (a tool call), all parts wait for the end. */
+  pass(part: Part): void {
+    if (this.held.length === 0 && EARLY.test(part.type)) this.controller?.enqueue(part);
+    else this.held.push(part);
+  }
+
+  /** Call this when the answer is recorded. @param recorded the answer of an earlier start, of which nothing has been passed on yet */
+  end(recorded: readonly Part[]): void {
+    for (const part of [...this.held, ...recorded]) this.controller?.enqueue(part);
+    this.controller?.close();
+  }
+
+  fail(error: unknown): void {
+    this.controller?.error(error);
+  }
+}
+
+/** @throws an error that the model's provider reports within the stream */
+export async function collect(stream: AsyncIterable<Part>, out: AnswerStream, isJson: boolean): Promise<LanguageModelV4GenerateResult> {
+  const answer = new CollectedAnswer();
+  for await (const part of spoken(stream, isJson)) {
+    if (part.type === "error") throw part.error;
+    answer.add(part);
+    out.pass(part);
+  }
+  return answer.whole();
+}
+
+/** A whole answer as the parts of a stream. */
+export function streamPartsOf({
+  content,
+  finishReason,
+  usage,
+  providerMetadata,
+  response,
+  warnings,
+}: LanguageModelV4GenerateResult): readonly Part[] {
+  const said = content.flatMap((part, i): readonly Part[] => {
+    if (part.type !== "text" && part.type !== "reasoning") return [part];
+    const { type, text, ...more } = part;
+    const id = String(i);
+    return [
+      { type: `${type}-start`, id, ...(more.providerMetadata && { providerMetadata: more.providerMetadata }) },
+      { type: `${type}-delta`, id, delta: text },
+      { type: `${type}-end`, id, ...more },
+    ];
+  });
+  return [
+    { type: "stream-start", warnings },
+    { type: "response-metadata", ...response },
+    ...said,
+    { type: "finish", finishReason, usage, ...(providerMetadata && { providerMetadata }) },
+  ];
+}
+
+/** The parts without the thoughts that the model wrote into its text. */
+async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGenerator<Part> {
+  const thoughts = new Map<string, ThoughtFilter>();
+  for await (const part of stream) {
+    if (part.type === "text-start") thoughts.set(part.id, new ThoughtFilter(isJson));
+    const filter = "id" in part && part.type.startsWith("text") ? thoughts.get(part.id) : undefined;
+    const held = part.type === "text-end" ? (filter?.end() ?? "") : "";
+    const rest = isJson ? withoutFence(held) : held;
+    if (rest !== "" && part.type === "text-end") yield { type: "text-delta", id: part.id, delta: rest };
+    if (part.type !== "text-delta" || filter === undefined) yield part;
+    else {
+      const delta = filter.pass(part.delta);
+      if (delta !== "" || part.delta === "") yield { ...part, delta };
+    }
+  }
+}
+
+export class CollectedAnswer {
+  private readonly content: LanguageModelV4Content[] = [];
+  /** Unfinished text and reasoning parts, by id. */
+  private readonly open = new Map<string, LanguageModelV4Text | LanguageModelV4Reasoning>();
+  private warnings: LanguageModelV4GenerateResult["warnings"] = [];
+  private response: LanguageModelV4GenerateResult["response"];
+  private end: Extract<Part, { type: "finish" }> | undefined;
+
+  add(part: Part): void {
+    switch (part.type) {
+      case "text-start":
+      case "reasoning-start":
+        this.begin(part.type === "text-start" ? "text" : "reasoning", part);
+        return;
+      case "text-delta":
+      case "reasoning-delta":
+      case "text-end":
+      case "reasoning-end":
+        this.goOn(part);
+        return;
+      case "stream-start":
+        this.warnings = part.warnings;
+        return;
+      case "response-metadata": {
+        const { type: _, ...about } = part;
+        this.response = about;
+        return;
+      }
+      case "finish":
+        this.end = part;
+        return;
+      case "tool-input-start":
+      case "tool-input-delta":
+      case "tool-input-end":
+      case "ping":
+      case "raw":
+      case "error":
+        return;
+      default:
+        this.content.push(part);
+    }
+  }
+
+  whole(): LanguageModelV4GenerateResult {
+    if (this.end === undefined) throw new Error("the stream ended without a finish reason");
+    const { usage, finishReason, providerMetadata } = this.end;
+    return {
+      content: this.content,
+      finishReason,
+      usage,
+      warnings: this.warnings,
+      ...(providerMetadata === undefined ? {} : { providerMetadata }),
+      ...(this.response === undefined ? {} : { response: this.response }),
+    };
+  }
+
+  private begin(
+    type: "text" | "reasoning",
+    { id, providerMetadata }: Pick<Extract<Part, { type: "text-start" }>, "id" | "providerMetadata">,
+  ): void {
+    const written = { type, text: "", ...(providerMetadata === undefined ? {} : { providerMetadata }) };
+    this.open.set(`${type} ${id}`, written);
+    this.content.push(written);
+  }
+
+  /** Signatures come with the last pieces. */
+  private goOn(part: Extract<Part, { type: "text-delta" | "reasoning-delta" | "text-end" | "reasoning-end" }>): void {
+    const type = part.type.startsWith("text") ? "text" : "reasoning";
+    const key = `${type} ${part.id}`;
+    // Some mocks send pieces without a beginning.
+    if (!this.open.has(key) && "delta" in part) this.begin(type, part);
+    const written = this.open.get(key);
+    if (written === undefined) return;
+    if (!("delta" in part)) this.open.delete(key);
+    if ("delta" in part) written.text += part.delta;
+    if ("citations" in part && part.citations !== undefined && written.type === "text") written.citations = part.citations;
+    if (part.providerMetadata !== undefined) written.providerMetadata = { ...written.providerMetadata, ...part.providerMetadata };
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * The vectors of the team's embedding model, as one thread keeps them. A step waits for them only for a while. The requests go on after that, so that
+ * later steps find the vectors here.
+ */
+
+import { randomUUID } from "node:crypto";
+import { limits } from "@triad/protocol";
+import { resize } from "@triad/protocol/meaning";
+import type { VectorOf } from "../authoring/routing/vector-types.ts";
+import { wholeCharacters } from "../core/index.ts";
+import type { Embed } from "../model.ts";
+
+const BATCH = 64;
+const REQUEST_MS_MAX = 60_000;
+/** Room for the team's own texts, which each routing step uses, and for those of recent conversations. */
+const KEPT_MAX: number = limits.EMBEDDED_TEXTS_MAX + 2_048;
+
+export function inTime<T>(work: Promise<T>, withinMs: number): Promise<T> {
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => late.reject(new Error(`they did not come within ${withinMs} ms`)), withinMs);
+  return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
+}
+
+export class TeamVectors {
+  /** Least recently used first. */
+  private readonly kept = new Map<string, Promise<Float32Array>>();
+  private tokens = 0;
+
+  /** The tokens that were used since the last call. */
+  takeTokens(): number {
+    const { tokens } = this;
+    this.tokens = 0;
+    return tokens;
+  }
+
+  /** Each vector has length 1. @throws what `embed` throws */
+  async of(texts: readonly string[], embed: Embed): Promise<VectorOf> {
+    const missing = [...new Set(texts)].filter((text) => !this.kept.has(text));
+    let before: Promise<unknown> = Promise.resolve();
+    for (let at = 0; at < missing.length; at += BATCH) {
+      const batch = missing.slice(at, at + BATCH);
+      const asked = before.then(() => this.ask(batch, embed));
+      for (const [i, text] of batch.entries())
+        this.kept.set(
+          text,
+          asked.then((vectors) => resize(vectors[i]!)),
+        );
+      // The caller gets the error below. The next one asks again.
+      asked.catch(() => {
+        for (const text of batch) this.kept.delete(text);
+      });
+      before = asked;
+    }
+    const coming = texts.map((text) => this.used(text));
+    for (const oldest of this.kept.keys()) {
+      if (this.kept.size <= KEPT_MAX) break;
+      this.kept.delete(oldest);
+    }
+    const vectors = new Map((await Promise.all(coming)).map((vector, i) => [texts[i], vector]));
+    return (text) => vectors.get(text)!;
+  }
+
+  private used(text: string): Promise<Float32Array> {
+    const vector = this.kept.get(text)!;
+    this.kept.delete(text);
+    this.kept.set(text, vector);
+    return vector;
+  }
+
+  private async ask(texts: readonly string[], embed: Embed): Promise<readonly Float32Array[]> {
+    const asked = embed(texts.map(wholeCharacters), randomUUID(), AbortSignal.timeout(REQUEST_MS_MAX));
+    // A model may ignore the signal.
+    const { vectors, tokensIn } = await inTime(asked, REQUEST_MS_MAX);
+    this.tokens += tokensIn;
+    return vectors;
+  }
+}

@@ -1,0 +1,52 @@
+/** Calls a tool that a model has asked for. What goes wrong is told to the model, unless it must end the step. */
+import type { Json } from "@triad/protocol";
+import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
+import { failureOf } from "../effects/step-failure.ts";
+import type { ToolCall, ToolRound } from "../model.ts";
+import { changeNote, ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { asJson, callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
+import { inputOf } from "../tools/tool-input.ts";
+
+/** The result of a tool call, in the forms for the model and for the step. */
+export interface ToolEnd {
+  readonly call: GeneratedToolCall;
+  readonly told: Json;
+  readonly output: Json;
+}
+
+export async function useTool(
+  call: ToolCall,
+  tools: Readonly<Record<string, Tool>>,
+  own: Pick<ToolUse, "onDoubt" | "id">,
+  ports: ToolPorts,
+): Promise<ToolEnd> {
+  const { name, input, id, sent = input } = call;
+  const failed = (error: string): ToolEnd => ({ call: { name, input, result: { error }, error }, told: { error }, output: null });
+  const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
+  if (typeof tool?.execute !== "function" || call.problem !== undefined) return failed(call.problem ?? `there is no tool "${name}"`);
+  try {
+    const value = await inputOf(call, tool);
+    const changes: Json[] = [];
+    const onChanged = (known: Json): void => void changes.push(known);
+    const result = (await callTool({ name, tool, input: value, known: sent, toolCallId: id, ...own, onChanged }, ports)) ?? null;
+    const [changed] = changes;
+    const used = changed === undefined ? value : await inputOf({ ...call, sent: changed }, tool);
+    const output = withChangeNote(await tool.toModelOutput?.({ toolCallId: id, input: used, output: result } as never), changed);
+    const told = changed === undefined ? result : { note: changeNote(changed), result };
+    return { call: { name, input: changed ?? input, result }, told: asJson(told), output: asJson(output) };
+  } catch (error) {
+    const isTold = error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
+    if (!isTold) throw error;
+    // In the form in which the journal keeps the error, so that a replay tells the model the same.
+    return failed(failureOf(error).error.message);
+  }
+}
+
+export function roundOf(ends: readonly ToolEnd[]): Pick<ToolRound, "results" | "failed" | "outputs"> {
+  const failed = ends.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
+  return {
+    results: ends.map(({ told }) => told),
+    ...(failed.length === 0 ? {} : { failed }),
+    ...(ends.every(({ output }) => output === null) ? {} : { outputs: ends.map(({ output }) => output) }),
+  };
+}

@@ -1,0 +1,317 @@
+/**
+ * The actors of a worker. Takes dispatches, runs the steps of each actor one at a time on its thread, and passes the outcomes on for the leader.
+ *
+ * - P1: A fence is accepted once. A second dispatch of it is dropped while the step is held, and for ENDED_FENCES_MS after it ended.
+ * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it may still be committed.
+ * - P3: An actor keeps its thread while that thread is up, because the thread has cached the conversation.
+ */
+import { CHECK_STEP, type CommandResult, type DispatchItem, type ViewReport } from "@triad/protocol";
+import type { ActorInput, ActorOutput } from "../core/index.ts";
+import { commandOfDeath, commandOfOutcome } from "../effects/step-command.ts";
+import type {
+  Clock,
+  EffectCommand,
+  EffectRecorder,
+  ModelCall,
+  StepOutcome,
+  StepSink,
+  ThreadEvents,
+  Threads,
+  WorkerMetrics,
+} from "../ports.ts";
+import { Actors } from "./actors.ts";
+import { deltaPieces } from "./delta-pieces.ts";
+import { EndedFences } from "./ended-fences.ts";
+import type { FullAgents } from "./full-agents.ts";
+import { allTold, type HeldStep, heldStep, liveEvent } from "./held-step.ts";
+import { ThreadChoice } from "./thread-choice.ts";
+
+export interface AgentPoolOptions {
+  readonly worker: string;
+  readonly threads: Threads;
+  readonly sink: StepSink;
+  readonly metrics: WorkerMetrics;
+  readonly clock: Clock;
+  readonly fullAgents?: FullAgents;
+  timeoutMsOf(agent: string): number;
+  /** A step was given back because its dispatch was incomplete. The leader must hear at once that it is not held. */
+  lacking(): void;
+}
+
+export class AgentPool implements ThreadEvents, EffectRecorder {
+  private readonly options: AgentPoolOptions;
+  private readonly steps = new Map<number, HeldStep>();
+  private readonly actors: Actors;
+  private readonly threadChoice: ThreadChoice;
+  private readonly endedFences: EndedFences;
+  /** Actors that wait for a ready thread. */
+  private waitingForThread: string[] = [];
+  private running = 0;
+
+  constructor(options: AgentPoolOptions) {
+    this.options = options;
+    this.actors = new Actors((steps) => options.metrics.mailboxDepth(steps));
+    this.threadChoice = new ThreadChoice(options.threads);
+    this.endedFences = new EndedFences(options.clock);
+  }
+
+  /** Steps that are running, or have ended and are not answered yet (P2). */
+  get fences(): readonly number[] {
+    return [...this.steps.keys()];
+  }
+
+  get inFlight(): number {
+    return this.running;
+  }
+
+  /** Whether no step is held, so that everything has been answered. */
+  get isIdle(): boolean {
+    return this.steps.size === 0;
+  }
+
+  deliver(dispatch: DispatchItem): void {
+    const { fence } = dispatch;
+    if (this.steps.has(fence) || this.endedFences.has(fence)) return; // P1
+    this.steps.set(fence, heldStep(dispatch));
+    this.feed(actorOf(dispatch), { type: "deliver", fence });
+  }
+
+  /** The leader has voided these steps. */
+  abort(fences: readonly number[]): void {
+    for (const fence of fences) {
+      const step = this.steps.get(fence);
+      // The leader answers `fenced` or `ended` itself once the step's command has been proposed.
+      if (step?.phase === "settling") this.options.sink.abandon(fence);
+      else if (step !== undefined) this.abortStep(fence, step);
+    }
+  }
+
+  /** Ends all unfinished steps. Returns how many. */
+  abortAll(): number {
+    let count = 0;
+    for (const [fence, step] of this.steps) {
+      if (step.phase === "settling") this.options.sink.abandon(fence);
+      if (step.phase === "settling" || step.aborted) continue;
+      count++;
+      this.abortStep(fence, step);
+    }
+    return count;
+  }
+
+  /** The leader has answered for the step, with whatever result. */
+  settled(fence: number): void {
+    if (this.steps.delete(fence)) this.endedFences.add(fence);
+  }
+
+  ready(_thread: number): void {
+    const waiting = this.waitingForThread;
+    this.waitingForThread = [];
+    for (const key of waiting) this.tryThread(key);
+  }
+
+  started(fence: number): void {
+    this.live(fence, "started", "");
+  }
+
+  /** The step is neither held nor remembered. The next heartbeat does not name it, so the leader sends it again, complete. */
+  lacking(fence: number): void {
+    const step = this.steps.get(fence);
+    if (step === undefined || step.phase !== "running") return;
+    if (step.aborted) {
+      this.finish(fence, step, undefined);
+      return;
+    }
+    this.leaveThread(step);
+    this.steps.delete(fence);
+    this.feed(actorOf(step.dispatch), { type: "settled", fence });
+    this.options.lacking();
+  }
+
+  delta(fence: number, text: string): void {
+    for (const piece of deltaPieces(text)) this.live(fence, "delta", piece);
+  }
+
+  /** Repeats what a running step has emitted, for readers who came late. */
+  retell({ fence, to }: { readonly fence: number; readonly to?: string | undefined }): void {
+    const step = this.steps.get(fence);
+    if (step === undefined || step.aborted) return;
+    for (const event of to === undefined ? (step.told ?? []) : allTold(step, this.options.worker, to)) this.options.sink.live(event);
+  }
+
+  modelCalled(call: ModelCall): void {
+    this.options.metrics.modelCalled(call);
+  }
+
+  /**
+   * Records an effect of a running step. If the log refuses it because the step belongs to another worker now, the step ends here. If the step waits for a
+   * person, its thread ends it by itself, without firing the signal.
+   */
+  async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
+    if (command.type === "CallPaid") return this.options.sink.record(command, bytes);
+    const { fence } = command;
+    const step = this.steps.get(fence);
+    if (step === undefined || step.phase !== "running" || step.aborted) return { outcome: "fenced" };
+    this.options.fullAgents?.recorded(command, step, this.steps);
+    const result = await this.options.sink.record(command, bytes, isApart);
+    if (result.outcome === "fenced" || result.outcome === "ended") this.abort([fence]);
+    else if (result.effect?.parked === true) step.aborted = true;
+    if (command.type === "EffectIntended") step.lastEffect = Math.max(step.lastEffect, command.n);
+    return result;
+  }
+
+  ended(fence: number, outcome: StepOutcome): void {
+    const step = this.steps.get(fence);
+    if (step === undefined || step.phase !== "running") return;
+    this.options.metrics.stepEnded(
+      step.dispatch.agent,
+      labelOf(step.aborted ? { kind: "aborted", serviceMs: 0 } : outcome),
+      outcome.serviceMs / 1000,
+    );
+    if (outcome.kind === "finished" && outcome.view !== undefined) this.seen(outcome.view);
+    this.finish(fence, step, step.aborted ? undefined : commandOfOutcome(step.dispatch, outcome));
+  }
+
+  died(
+    _thread: number,
+    verdicts: readonly { readonly fence: number; readonly outcome: "killed" | "lost" | "again" }[],
+    reason: string,
+  ): void {
+    for (const { fence, outcome } of verdicts) {
+      const step = this.steps.get(fence);
+      if (step === undefined || step.phase !== "running") continue;
+      if (outcome === "again" && !step.aborted) {
+        this.leaveThread(step);
+        step.phase = "waiting";
+        this.startStep(actorOf(step.dispatch), fence);
+        continue;
+      }
+      this.options.metrics.stepEnded(step.dispatch.agent, step.aborted ? "aborted" : outcome, 0);
+      this.finish(fence, step, step.aborted ? undefined : commandOfDeath(step.dispatch, outcome, reason));
+    }
+  }
+
+  private seen(view: ViewReport): void {
+    const facts = view.factsShown + view.factsLeftOut;
+    if (facts > 0) this.options.metrics.viewRecall(view.factsShown / facts);
+  }
+
+  private abortStep(fence: number, step: HeldStep): void {
+    if (step.phase === "running") {
+      step.aborted = true;
+      this.options.sink.abandon(fence);
+      this.options.threads.abort(fence);
+      return;
+    }
+    step.aborted = true;
+    this.feed(actorOf(step.dispatch), { type: "abort", fence });
+  }
+
+  private finish(fence: number, step: HeldStep, command: ReturnType<typeof commandOfOutcome>): void {
+    const key = actorOf(step.dispatch);
+    this.leaveThread(step);
+    if (command === undefined) {
+      this.steps.delete(fence);
+      this.endedFences.add(fence);
+    } else {
+      step.phase = "settling";
+      this.options.sink.settle(command.command, command.bytes);
+    }
+    this.feed(key, { type: "settled", fence });
+  }
+
+  private feed(key: string, input: ActorInput): void {
+    for (const output of this.actors.feed(key, input)) this.perform(key, output);
+  }
+
+  private perform(key: string, output: ActorOutput): void {
+    switch (output.type) {
+      case "activate":
+        this.tryThread(key);
+        return;
+      case "run":
+        this.startStep(key, output.fence);
+        return;
+      case "refuse":
+        // Not held, so the next heartbeat does not name it and the leader sends it again.
+        this.steps.delete(output.fence);
+        return;
+      case "signal":
+        this.options.threads.abort(output.fence);
+        return;
+      case "drop":
+        this.steps.delete(output.fence);
+        this.endedFences.add(output.fence);
+        return;
+      case "passivate":
+        this.actors.passivate(key);
+    }
+  }
+
+  /** Gives the actor a thread now, or as soon as one is ready. */
+  private tryThread(key: string): void {
+    const actor = this.actors.get(key);
+    if (actor === undefined || actor.state.phase === "idle") return;
+    const thread = this.threadChoice.for(key); // P3
+    if (thread === undefined) {
+      this.waitingForThread.push(key);
+      return;
+    }
+    actor.thread = thread;
+    if (actor.state.phase === "starting") this.feed(key, { type: "activated" });
+    else this.startStep(key, actor.state.fence);
+  }
+
+  private startStep(key: string, fence: number): void {
+    const step = this.steps.get(fence);
+    const actor = this.actors.get(key);
+    if (step === undefined || actor === undefined || step.phase !== "waiting") return;
+    if (step.aborted) {
+      this.finish(fence, step, undefined);
+      return;
+    }
+    const timeoutMs = this.options.timeoutMsOf(step.dispatch.agent);
+    if (step.dispatch.alone) {
+      this.enterThread(step, "alone");
+      this.options.threads.runAlone(step.dispatch, timeoutMs);
+      return;
+    }
+    if (actor.thread === undefined || !this.options.threads.isReady(actor.thread)) {
+      this.tryThread(key);
+      return;
+    }
+    this.enterThread(step, actor.thread);
+    this.options.threads.run(actor.thread, step.dispatch, timeoutMs);
+  }
+
+  private enterThread(step: HeldStep, thread: number | "alone"): void {
+    step.phase = "running";
+    step.thread = thread;
+    if (thread !== "alone") this.threadChoice.count(thread, 1);
+    this.running++;
+    this.options.metrics.inFlight(this.running);
+  }
+
+  private leaveThread(step: HeldStep): void {
+    const { thread } = step;
+    if (thread === undefined) return;
+    step.thread = undefined;
+    if (thread !== "alone") this.threadChoice.count(thread, -1);
+    this.running--;
+    this.options.metrics.inFlight(this.running);
+  }
+
+  private live(fence: number, event: "started" | "delta", text: string): void {
+    const step = this.steps.get(fence);
+    if (step === undefined || step.phase !== "running" || step.aborted || step.dispatch.step === CHECK_STEP) return;
+    this.options.sink.live(liveEvent(step, this.options.worker, event, text));
+  }
+}
+
+/** Names hold no line breaks, so the key is unique. A check must not wait for the step that its message wants to steer or interrupt. */
+function actorOf({ agent, conversation, task, step }: DispatchItem): string {
+  return step === CHECK_STEP ? task : `${agent}\n${conversation}`;
+}
+
+function labelOf(outcome: StepOutcome): string {
+  return outcome.kind === "failed" ? outcome.cause : outcome.kind;
+}

@@ -1,0 +1,127 @@
+/**
+ * Sends the commands of steps to the leader, and tells the pool when a step's end was answered. Counts commands that were refused because the step belongs to
+ * another worker. An output that is too large for the log is stored before its reference is proposed. The failure or loss of a step is sent after the outcomes
+ * of its effects, because the next worker must know them.
+ */
+import { type BodyRef, type Command, type CommandResult, type LiveEvent, limits, subjectsOf, utf8Length } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { BodyUploader } from "../cluster/body-uploader.ts";
+import { beginningOf } from "../effects/effect-input.ts";
+import { BEGINNING_BYTES_MAX } from "../effects/effect-outcome.ts";
+import { COMMAND_BYTES, type SizedCommand } from "../effects/step-command.ts";
+import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../ports.ts";
+
+export interface StepSettlerOptions {
+  readonly bus: Pick<Bus, "publish">;
+  readonly link: Proposer;
+  readonly uploader: BodyUploader;
+  readonly cluster: string;
+  readonly metrics: Pick<WorkerMetrics, "fencedWrites">;
+  readonly log: Logger;
+  settled(fence: number): void;
+  /** Runs a function at the end of the loop turn, together with everything else that was deferred. */
+  soon(run: () => void): void;
+}
+
+type StepCommand = Exclude<Extract<Command, { fence: number }>, EffectCommand>;
+
+export function stepSettler(options: StepSettlerOptions): StepSink {
+  const { bus, link, uploader, metrics, log } = options;
+  const subjects = subjectsOf(options.cluster);
+  /** Unanswered commands of effects, by the fence of their step. */
+  const unrecorded = new Map<number, Set<Promise<CommandResult>>>();
+  /** Outputs and results that are being stored, by the fence of their step. */
+  const uploads = new Map<number, Set<AbortController>>();
+  return {
+    settle: (command, bytes) => {
+      if (isStepCommand(command)) void settle(command, bytes);
+    },
+    abandon: (fence) => {
+      for (const controller of uploads.get(fence) ?? []) controller.abort();
+    },
+    record,
+    // Deferred, so that the events of a very short step leave in one write with its result.
+    live: (event: LiveEvent) => options.soon(() => bus.publish(subjects.taskEvents(event.task), event)),
+  };
+
+  async function record(command: EffectCommand, bytes: number, isApart = false): Promise<CommandResult> {
+    const { fence } = command;
+    const answer = isApart ? recordApart(command, bytes) : link.propose(command, bytes);
+    const open = unrecorded.get(fence) ?? new Set();
+    unrecorded.set(fence, open.add(answer));
+    const result = await answer;
+    open.delete(answer);
+    if (open.size === 0) unrecorded.delete(fence);
+    if (result.outcome === "fenced") metrics.fencedWrites(1);
+    return result;
+  }
+
+  /** Stores a result that is too large for the log. The log gets a reference, and the beginning of the text for people. */
+  async function recordApart(command: EffectCommand, bytes: number): Promise<CommandResult> {
+    if (command.type !== "EffectDone" || command.outcome.kind !== "returned") return link.propose(command, bytes);
+    const { value } = command.outcome;
+    const stored = await upload(command.fence, value);
+    if (stored === undefined) return { outcome: "fenced" };
+    const body = { ...stored, head: beginningOf(stored.head, BEGINNING_BYTES_MAX) };
+    const outcome = { ...command.outcome, value: "", body };
+    return link.propose({ ...command, outcome }, bytes - utf8Length(value) + BEGINNING_BYTES_MAX + body.chunks.length * CHUNK_NAME_BYTES);
+  }
+
+  async function settle(command: StepCommand, bytes: number): Promise<void> {
+    // Results that are still being stored belong to this step's history.
+    if (command.type !== "StepFinished" || uploads.has(command.fence)) await Promise.all(unrecorded.get(command.fence) ?? []);
+    const stored = await withStoredOutput(command, bytes);
+    if (stored === undefined) return options.settled(command.fence);
+    const result = await link.propose(stored.command, stored.bytes);
+    if (result.outcome === "fenced") metrics.fencedWrites(1);
+    if (result.outcome === "refused" && command.type !== "StepLost" && command.type !== "StepWaits") {
+      // The cluster will never accept this result or failure. The step fails for that reason instead of hanging.
+      const { task, step, member, fence } = command;
+      const error = { code: result.code ?? "TRIAD_STEP_INVALID", message: result.message ?? "the cluster refused the step's result" };
+      log.error({ code: error.code, fence }, error.message);
+      await link.propose(
+        { type: "StepFailed", task, step, member, fence, cause: "invalid", terminal: true, error, retryAt: 0, assign: [] },
+        COMMAND_BYTES + limits.NAME_LENGTH_MAX,
+      );
+    }
+    options.settled(command.fence);
+  }
+
+  /** The command as it fits the log. Undefined if the step was ended before its output was stored. */
+  async function withStoredOutput(command: StepCommand, bytes: number): Promise<SizedCommand | undefined> {
+    if (command.type !== "StepFinished" || bytes <= COMMAND_BYTES + limits.INLINE_BODY_BYTES_MAX) return { command, bytes };
+    const field = typeof command.round === "string" ? "round" : "output";
+    const text = command[field];
+    if (typeof text !== "string" || text === "") return { command, bytes };
+    const body = await upload(command.fence, text);
+    if (body === undefined) return undefined;
+    const reference = utf8Length(body.head) + body.chunks.length * CHUNK_NAME_BYTES;
+    const smaller = { command: { ...command, [field]: body }, bytes: bytes - utf8Length(text) + reference };
+    return field === "round" ? withStoredOutput(smaller.command, smaller.bytes) : smaller;
+  }
+
+  /** Undefined if the step was ended before the whole text was stored. */
+  async function upload(fence: number, text: string): Promise<BodyRef | undefined> {
+    const controller = new AbortController();
+    const open = uploads.get(fence) ?? new Set();
+    uploads.set(fence, open.add(controller));
+    try {
+      return await uploader.upload(text, controller.signal);
+    } catch (error) {
+      if (controller.signal.aborted) return undefined;
+      throw error;
+    } finally {
+      open.delete(controller);
+      if (open.size === 0) uploads.delete(fence);
+    }
+  }
+}
+
+/** Size of a chunk's hash in a command. */
+const CHUNK_NAME_BYTES = 66;
+
+const STEP_ENDS: ReadonlySet<Command["type"]> = new Set<StepCommand["type"]>(["StepFinished", "StepFailed", "StepLost", "StepWaits"]);
+
+function isStepCommand(command: Command): command is StepCommand {
+  return STEP_ENDS.has(command.type);
+}

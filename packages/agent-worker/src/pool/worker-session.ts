@@ -1,0 +1,340 @@
+/**
+ * The worker's registration with the cluster. Registers the team and the worker, sends heartbeats, handles messages from the leader, and drains.
+ *
+ * - W1: Registration is repeated for ever. Only a refusal that another try can't change ends the process.
+ * - W2: A heartbeat describes the present: the steps that are held, and the highest dispatch number of the highest term.
+ * - W3: When the token is dead, all running steps are ended before the worker registers again, because they belong to other workers now.
+ * - W4: A step of a cluster below the served feature levels is never run. The worker ends, and the step goes to another one.
+ */
+import {
+  type CommandResult,
+  type DispatchItem,
+  decodeDispatchBody,
+  FEATURE_LEVEL,
+  type Heartbeat,
+  type InboxMessage,
+  isErrorCode,
+  limits,
+  type Message,
+  pause,
+  SERVED_LEVEL_MIN,
+  type Subjects,
+  subjectsOf,
+  TriadError,
+  untilAnswered,
+} from "@triad/protocol";
+import type { Logger } from "pino";
+import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
+import { COMMAND_BYTES } from "../effects/step-command.ts";
+import type { Bus, Clock, Proposer, TeamManifest, WorkerMetrics } from "../ports.ts";
+import type { AgentPool } from "./agent-pool.ts";
+import { TeamRegistration } from "./team-registration.ts";
+
+/** Refusals of a registration that another try can't change. */
+const FATAL = new Set([
+  "TRIAD_TEMPLATE_CONFLICT",
+  "TRIAD_STEP_TOO_LARGE",
+  "TRIAD_TEAM_INVALID",
+  "TRIAD_FRAME_INVALID",
+  "TRIAD_FRAME_TOO_LARGE",
+]);
+/** Workers of the previous team may have gone without being counted as lost yet. After this time, the refusal is final. */
+const TEAM_VERSION_PATIENCE_MS: number = limits.WORKER_LOST_MS + 1_000;
+/** How often a drain checks whether everything has been answered. */
+const DRAIN_POLL_MS = 25;
+
+export interface WorkerSessionOptions {
+  readonly worker: string;
+  readonly bootId: string;
+  readonly pid: number;
+  readonly threads: number;
+  readonly http: string;
+  readonly manifest: TeamManifest;
+  readonly digest: string;
+  /** Version of the team that this worker runs. */
+  readonly version?: string;
+  /** Whether its team has guardrails for messages. */
+  readonly checksMessages?: boolean;
+  /** Share of the tasks that this version gets if it is new to the cluster. */
+  readonly share?: number;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly directory: CoordinatorDirectory;
+  readonly link: Proposer;
+  readonly pool: AgentPool;
+  readonly metrics: WorkerMetrics;
+  readonly log: Logger;
+  lagMs(): number;
+}
+
+/** How a session ends: drained on request, or with an error for the user. */
+export type SessionEnd = { readonly kind: "drained" } | { readonly kind: "failed"; readonly error: TriadError };
+
+type Standing = { readonly kind: "registering" } | { readonly kind: "registered"; readonly token: number };
+
+export class WorkerSession {
+  readonly ended: Promise<SessionEnd>;
+  private readonly options: WorkerSessionOptions;
+  private readonly subjects: Subjects;
+  private readonly team: TeamRegistration;
+  private readonly end = Promise.withResolvers<SessionEnd>();
+  private standing: Standing = { kind: "registering" };
+  /** Token of the latest registration, kept while the worker registers again. */
+  private lastToken = 0;
+  /** When the cluster first said that it runs another team. */
+  private otherTeamSinceMs: number | undefined;
+  private echo = { term: 0, no: 0 };
+  private unsubscribe: (() => void) | undefined;
+  /** Heartbeats in a row without a step, and without a dispatch before them. */
+  private idleBeats = 0;
+  private cancelBeat: (() => void) | undefined;
+  private beatIsDue = false;
+  private closed = false;
+  private draining = false;
+  private isServed = false;
+
+  constructor(options: WorkerSessionOptions) {
+    this.options = options;
+    this.subjects = subjectsOf(options.directory.cluster);
+    this.ended = this.end.promise;
+    const { manifest, digest, version, share } = options;
+    this.team = new TeamRegistration(manifest, digest, {
+      ...(version === undefined ? {} : { version }),
+      ...(share === undefined ? {} : { share }),
+    });
+  }
+
+  get isRegistered(): boolean {
+    return this.standing.kind === "registered";
+  }
+
+  /** What both the registration and the heartbeats say. */
+  private get own(): Pick<Heartbeat, "version" | "checksMessages"> {
+    const { version, checksMessages } = this.options;
+    return { ...(version === undefined ? {} : { version }), ...(checksMessages === undefined ? {} : { checksMessages }) };
+  }
+
+  start(): void {
+    this.unsubscribe = this.options.bus.subscribe(this.subjects.inbox(this.options.worker), (message) => this.receive(message));
+    this.beat();
+    void this.register();
+  }
+
+  /** Sends a heartbeat at the end of this turn. It shows the leader that something it sent is not held, so the leader sends it again, complete. */
+  beatSoon(): void {
+    if (this.beatIsDue) return;
+    this.beatIsDue = true;
+    this.options.clock.schedule(0, () => {
+      this.beatIsDue = false;
+      this.beat();
+    });
+  }
+
+  /** Stops heartbeats and the subscription. Sends no command. */
+  close(): void {
+    this.closed = true;
+    this.unsubscribe?.();
+    this.cancelBeat?.();
+  }
+
+  /** Asks for no new work, waits for running steps, then ends what is left. Resolves when nothing is held, at the latest shortly after `withinMs`. */
+  async drain(withinMs: number): Promise<void> {
+    this.draining = true;
+    const { clock, link, pool, worker } = this.options;
+    const sinceMs = clock.monotonicMs();
+    let told = this.lastToken === 0;
+    if (!told) {
+      void link.propose({ type: "DrainWorker", worker }, COMMAND_BYTES).then(() => {
+        told = true;
+      });
+    }
+    for (;;) {
+      const waitedMs = clock.monotonicMs() - sinceMs;
+      if (waitedMs >= withinMs || (pool.isIdle && (told || waitedMs >= TELL_MS))) break;
+      await pause(clock, DRAIN_POLL_MS);
+    }
+    const cut = pool.abortAll();
+    if (cut > 0) {
+      this.options.log.warn(
+        { cut },
+        "running steps were cut, so their open calls are made again; to wait longer, set --drain or TRIAD_DRAIN",
+      );
+      await pause(clock, 2 * DRAIN_POLL_MS);
+    }
+    if (this.lastToken > 0) await this.leave();
+  }
+
+  /** Tells the leader that this worker leaves. Otherwise its steps would wait until it counts as lost. Gives up after LEAVE_MS, in case the cluster is gone. */
+  private async leave(): Promise<void> {
+    const { clock, link, worker } = this.options;
+    const left = link.propose({ type: "WorkerLost", worker, token: this.lastToken, reason: "left" }, COMMAND_BYTES);
+    await Promise.race([left, pause(clock, LEAVE_MS)]);
+  }
+
+  private async register(): Promise<void> {
+    const { worker, bootId, digest, version, manifest, pid, threads, http, link, clock, log } = this.options;
+    this.standing = { kind: "registering" };
+    this.otherTeamSinceMs = undefined;
+    await untilAnswered<void>({
+      clock,
+      ask: async () => {
+        const team = this.closed ? undefined : await this.team.register(link);
+        if (team === undefined || this.refused(team)) return { kind: "answer", value: undefined };
+        if (!isAccepted(team)) return { kind: "again" };
+        if (team.outcome === "ok" && team.message !== undefined) log.warn(team.message);
+        const { own } = this;
+        const joined = await link.propose({ type: "RegisterWorker", worker, bootId, digest, pid, threads, http, ...own }, COMMAND_BYTES);
+        if (this.refused(joined)) return { kind: "answer", value: undefined };
+        if (!isAccepted(joined) || joined.token === undefined) return { kind: "again" };
+        this.lastToken = joined.token;
+        this.standing = { kind: "registered", token: joined.token };
+        // At once. Until the leader sees the new token in a heartbeat, it may soon count this worker as lost.
+        this.beat();
+        log.info({ token: joined.token, team: manifest.name, digest, version }, "registered");
+        return { kind: "answer", value: undefined };
+      },
+    });
+  }
+
+  /** W1: returns true if the refusal ends the process. */
+  private refused(result: CommandResult): boolean {
+    const { code, message } = result;
+    if (isAccepted(result) || code === undefined) return false;
+    if (!FATAL.has(code) && !(code === "TRIAD_TEAM_VERSION" && this.isPatienceOver())) {
+      this.options.log.warn({ code, outcome: result.outcome }, message ?? "registration refused; trying again");
+      return false;
+    }
+    const known = isErrorCode(code) ? code : "TRIAD_TEAM_INVALID";
+    this.end.resolve({ kind: "failed", error: new TriadError(known, message, result.details) });
+    return true;
+  }
+
+  private isPatienceOver(): boolean {
+    const nowMs = this.options.clock.monotonicMs();
+    this.otherTeamSinceMs ??= nowMs;
+    return nowMs - this.otherTeamSinceMs > TEAM_VERSION_PATIENCE_MS;
+  }
+
+  private receive(message: Message): void {
+    switch (message.kind) {
+      case "dispatch":
+      case "abort":
+      case "reregister":
+      case "replaced":
+      case "drain":
+        this.options.directory.heard(message.leader, message.term);
+        this.obey(message);
+        return;
+      case "retell":
+        this.options.pool.retell(message);
+        return;
+      default:
+        this.options.metrics.frameDropped();
+    }
+  }
+
+  private obey(message: Exclude<InboxMessage, { kind: "retell" }>): void {
+    const { pool, bootId, worker } = this.options;
+    switch (message.kind) {
+      case "dispatch":
+        for (const item of message.items) {
+          this.heardNumber(message.term, item.no);
+          // Before its first registration this process holds nothing. The dispatch was meant for an earlier process with the same id, and is void. If it was
+          // meant for this one, and only the answer to the registration is late, the next heartbeat shows that it is missing, and the leader sends it again.
+          if (this.lastToken > 0 && this.serves(item)) pool.deliver(item);
+        }
+        return;
+      case "abort":
+        pool.abort(message.fences);
+        return;
+      case "reregister":
+        this.reregister(message.token);
+        return;
+      case "replaced":
+        // Both processes with this id get the message. It names the one that lost the id.
+        if (message.bootId !== bootId) return;
+        pool.abortAll();
+        this.end.resolve({
+          kind: "failed",
+          error: new TriadError("TRIAD_WORKER_REPLACED", `another process registered as worker "${worker}"; this one ends`),
+        });
+        return;
+      case "drain":
+        // Before the first registration, the message was meant for an earlier process with the same id.
+        if (!this.draining && this.lastToken > 0)
+          void this.drain(Number.POSITIVE_INFINITY).then(() => this.end.resolve({ kind: "drained" }));
+    }
+  }
+
+  /** W4. A level never falls, so only the first dispatch is read here. */
+  private serves({ body }: DispatchItem): boolean {
+    if (this.isServed) return true;
+    let level: number;
+    try {
+      level = decodeDispatchBody(body).level ?? 0;
+    } catch {
+      // The thread decodes it again, and fails the step with this error.
+      return true;
+    }
+    this.isServed = level >= SERVED_LEVEL_MIN;
+    if (this.isServed) return true;
+    const message = `The cluster is at feature level ${level}, and workers of this version need level ${SERVED_LEVEL_MIN} or higher. Upgrade the coordinators first, and let the level rise (see \`triad level\`).`;
+    this.end.resolve({ kind: "failed", error: new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN }) });
+    return false;
+  }
+
+  /** W3. A token older than the current one belongs to a registration that has already been replaced. */
+  private reregister(deadToken: number): void {
+    if (this.standing.kind === "registering" || (deadToken !== 0 && deadToken < this.standing.token)) return;
+    const ended = this.options.pool.abortAll();
+    // An idle worker counts as one, because anything that it would have written is void too.
+    this.options.metrics.fencedWrites(Math.max(1, ended));
+    this.standing = { kind: "registering" };
+    // A new registration would bring new work, and a draining worker wants none.
+    if (this.draining) return;
+    this.options.log.warn({ token: deadToken, ended }, "the registration is no longer valid; registering again");
+    void this.register();
+  }
+
+  /** W2 */
+  private heardNumber(term: number, no: number): void {
+    this.idleBeats = 0;
+    if (term > this.echo.term) this.echo = { term, no };
+    else if (term === this.echo.term && no > this.echo.no) this.echo = { term, no };
+  }
+
+  private beat(): void {
+    const { bus, clock, worker, bootId, pool, threads } = this.options;
+    if (this.closed) return;
+    this.cancelBeat?.();
+    if (bus.connected) {
+      const heartbeat: Heartbeat = {
+        kind: "heartbeat",
+        worker,
+        bootId,
+        token: this.lastToken,
+        echoTerm: this.echo.term,
+        echoNo: this.echo.no,
+        fences: pool.fences,
+        threads,
+        level: FEATURE_LEVEL,
+        inFlight: pool.inFlight,
+        lagMs: Math.max(0, this.options.lagMs()),
+        ...this.own,
+      };
+      bus.publish(this.subjects.heartbeat(worker), heartbeat);
+    }
+    this.idleBeats = bus.connected && pool.inFlight === 0 && this.standing.kind !== "registering" ? this.idleBeats + 1 : 0;
+    this.cancelBeat = clock.schedule((this.idleBeats > IDLE_BEATS ? 2 : 1) * limits.HEARTBEAT_MS, () => this.beat());
+  }
+}
+
+/** After five seconds without work, a worker sends half as many heartbeats. Each one wakes all coordinators. */
+const IDLE_BEATS = 20;
+/** How long a drain waits for a cluster that does not answer: to be told of the drain, and of the leaving. */
+const TELL_MS = 2_000;
+const LEAVE_MS = 1_000;
+
+function isAccepted(result: CommandResult): boolean {
+  return result.outcome === "ok" || result.outcome === "duplicate";
+}

@@ -1,0 +1,241 @@
+/**
+ * Interfaces between a worker and the outside. Adapters implement them and tests fake them.
+ * Nothing here depends on NATS, threads or a model provider.
+ */
+
+import type {
+  CallPaid,
+  Command,
+  CommandResult,
+  DispatchItem,
+  EffectDone,
+  EffectIntended,
+  FactsDelta,
+  FailureCause,
+  LiveEvent,
+  Message,
+  ModelLimits,
+  NextMove,
+  StepReply,
+  StepRequest,
+  StoredBody,
+  TaskError,
+  TeamManifest,
+  Timer,
+  TranscriptEvent,
+  Usage,
+  ViewReport,
+} from "@triad/protocol";
+import type { Extras } from "./authoring/results/step-result.ts";
+import type { McpServer, Tool } from "./authoring/turn.ts";
+import type { Asked, Model, ModelAnswer } from "./model.ts";
+
+/** A connection to an MCP server. It opens on the first request. */
+export interface McpLink {
+  /** The server's name without secrets. */
+  readonly label: string;
+  /** The server's list of tools, in a form that can be recorded. */
+  definitions(): Promise<unknown>;
+  tools(definitions: unknown): Readonly<Record<string, Tool>>;
+  close(): Promise<void>;
+}
+
+/** Functions that load the AI SDK. Only steps that use it call them. */
+export interface SdkPorts {
+  /** @throws TriadError TRIAD_MODEL_FAILED, TRIAD_REPLAY_MISS */
+  ask(model: Model, asked: Asked, signal: AbortSignal): Promise<ModelAnswer>;
+  /** @throws TriadError TRIAD_STEP_INVALID */
+  mcp(server: McpServer): Promise<McpLink>;
+  a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
+}
+
+/** An agent elsewhere. Each method rejects with TRIAD_CALL_FAILED. */
+export interface RemoteAgent {
+  /** Does not wait for the task's end, if the agent allows that. @param to the task whose question this answers */
+  send(messageId: string, text: string, to?: RemoteTask): Promise<RemoteTask>;
+  get(id: string): Promise<RemoteTask>;
+  /** Does nothing if the task has ended. */
+  cancel(id: string): Promise<void>;
+}
+
+export interface RemoteTask {
+  /** Empty if the agent has answered without a task. */
+  readonly id: string;
+  readonly context: string;
+  /** In the words of A2A 0.3, such as `input-required`. */
+  readonly state: string;
+  /** Differs between two questions. */
+  readonly mark: string;
+  /** Its output, its question, or why it failed. */
+  readonly text: string;
+}
+
+/** Injected time: the real clock in a process, a manual one in tests. */
+export interface Clock extends Timer {
+  /** In [0, 1), for jitter. */
+  random(): number;
+}
+
+/** A coordinator's reply, or why there is none. */
+export type Answer = { readonly kind: "reply"; readonly message: Message } | { readonly kind: "silent" | "noResponder" | "disconnected" };
+
+/** The bus between processes. Any message may be lost. */
+export interface Bus {
+  readonly connected: boolean;
+  /** Messages are dropped while disconnected. Senders must repeat what matters. */
+  publish(subject: string, message: Message): void;
+  request(subject: string, message: Message, timeoutMs: number): Promise<Answer>;
+  /** Asks everyone who listens on a subject. Returns the replies that arrived within `waitMs`. Later ones go to `late`. */
+  gather(subject: string, message: Message, waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]>;
+  /** Delivers valid messages only. The returned function ends the subscription. */
+  subscribe(subject: string, receive: (message: Message) => void): () => void;
+}
+
+/** Proposes a command until a coordinator answers it from the state. The promise stays pending until then. */
+export interface Proposer {
+  /** @param bytes estimated size of the command on the wire */
+  propose(command: Command, bytes: number): Promise<CommandResult>;
+}
+
+export type EffectCommand = EffectIntended | EffectDone | CallPaid;
+
+/**
+ * Writes a step's effects to the log. The promise stays pending until the state answers. The result is `fenced` if the step no longer belongs to this worker.
+ */
+export interface EffectRecorder {
+  /**
+   * @param bytes estimated size of the command on the wire
+   * @param isApart the value is too large for the log: it is stored in chunks first, and the log gets a reference
+   */
+  record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult>;
+}
+
+/** Loads older parts of a transcript from a coordinator. @throws TriadError if none answers in time */
+export interface TranscriptReader {
+  read(conversation: string, from: number, to: number): Promise<readonly TranscriptEvent[]>;
+  /** Loads the full text of an output that is too large for the transcript. */
+  readBody(body: StoredBody): Promise<string>;
+  /** For files and the memory of users. @throws the coordinator's refusal */
+  ask(request: StepRequest): Promise<StepReply>;
+}
+
+/** How a step ended in its thread. */
+export type StepOutcome =
+  | ({
+      readonly kind: "finished";
+      readonly output: string;
+      readonly facts: FactsDelta;
+      readonly evidence?: { readonly vector: Uint8Array; readonly scale: number };
+      readonly quality?: number;
+      readonly usage: Usage;
+      readonly serviceMs: number;
+      readonly view?: ViewReport;
+      readonly next: NextMove;
+      /** Size of output and facts, for batching. */
+      readonly bytes: number;
+    } & Extras)
+  | {
+      readonly kind: "failed";
+      readonly cause: FailureCause;
+      readonly terminal: boolean;
+      readonly error: TaskError;
+      readonly serviceMs: number;
+      /** See StepFailed. */
+      readonly again?: readonly number[];
+      readonly stack?: string;
+    }
+  /** Start again without using an attempt: a person must be asked whether a call was made. */
+  | { readonly kind: "again"; readonly serviceMs: number }
+  /** Nothing to do until a called task has ended, a person has answered or a time has come. */
+  | { readonly kind: "waits"; readonly serviceMs: number; readonly asks?: readonly number[] }
+  /** The leader ended the step, or it waits for a person. There is nothing to commit. */
+  | { readonly kind: "aborted"; readonly serviceMs: number };
+
+/** A model call, for the metrics. */
+export interface ModelCall {
+  readonly model: string;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+  readonly seconds: number;
+  readonly ok: boolean;
+}
+
+/** How a model call ended, for the model's limits. */
+export interface CallEnd {
+  readonly tokens?: number;
+  /** The endpoint refused the call and wants no other one for this long. */
+  readonly pauseMs?: number;
+}
+
+/** Whose call it is: a number for the space, and one for the user. 0 stands for none. */
+export type CallParty = readonly [space: number, user: number];
+
+/**
+ * Waits until a model may be called. The returned function reports how the call ended. @throws the reason of the signal
+ * @param about `limits` is for a line that is no model's
+ */
+export type TurnAtModel = (
+  model: string,
+  signal: AbortSignal,
+  about?: { readonly party: CallParty; readonly limits?: ModelLimits | undefined },
+) => Promise<(end: CallEnd) => void>;
+
+/** Waits for a time, or until the signal fires. @throws if the signal fires */
+export type Sleep = (ms: number, signal: AbortSignal) => Promise<unknown>;
+
+/** Decides which model calls may begin. */
+export interface ModelTurns {
+  /** @returns the number of the call, and a promise that resolves when it may begin */
+  enter(model: string, limits: ModelLimits, party?: CallParty): { readonly call: number; readonly begun: Promise<void> };
+  /** Reports that a call has ended, or was given up before it began. */
+  leave(model: string, call: number, end: CallEnd): void;
+}
+
+/** Events from the threads to the pool. */
+export interface ThreadEvents {
+  ready(thread: number): void;
+  started(fence: number): void;
+  /** The thread lacks the state that the dispatch builds on. It has not begun the step and never will. */
+  lacking(fence: number): void;
+  delta(fence: number, text: string): void;
+  modelCalled(call: ModelCall): void;
+  ended(fence: number, outcome: StepOutcome): void;
+  /** The thread died with these steps. `killed`: the step caused it. `lost`: another step did. `again`: the step had not begun. */
+  died(thread: number, steps: readonly { readonly fence: number; readonly outcome: "killed" | "lost" | "again" }[], reason: string): void;
+}
+
+/** Threads with the team's code. A number identifies a slot, whose thread may be replaced. */
+export interface Threads {
+  readonly count: number;
+  isReady(thread: number): boolean;
+  run(thread: number, dispatch: DispatchItem, timeoutMs: number): void;
+  /** Runs the step on the extra thread, which runs one step at a time. */
+  runAlone(dispatch: DispatchItem, timeoutMs: number): void;
+  /** Fires the step's signal. A step that waits for the extra thread is removed instead. */
+  abort(fence: number): void;
+  readonly stateBytes: number;
+  close(): Promise<void>;
+}
+
+/** Receives the results of the pool's steps. */
+export interface StepSink extends EffectRecorder {
+  /** Repeats the command until it is answered. */
+  settle(command: Command, bytes: number): void;
+  /** The step no longer belongs to this worker. Commands of it that have not been proposed yet are dropped. */
+  abandon(fence: number): void;
+  live(event: LiveEvent): void;
+}
+
+/** Metrics. Every label has few values. */
+export interface WorkerMetrics {
+  stepEnded(agent: string, outcome: string, seconds: number): void;
+  mailboxDepth(depth: number): void;
+  inFlight(count: number): void;
+  fencedWrites(count: number): void;
+  modelCalled(call: ModelCall): void;
+  viewRecall(share: number): void;
+  frameDropped(): void;
+}
+
+export type { TeamManifest };

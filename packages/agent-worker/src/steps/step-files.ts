@@ -1,0 +1,92 @@
+/** Reads and stores files for a step, in parts, through any coordinator. */
+import { randomUUID } from "node:crypto";
+import { BoundedMap, type Dispatch, type FileView, fileNameOf, idIn, isFileId, limits, nameIn, spaceOf, TriadError } from "@triad/protocol";
+import type { FileContent } from "../authoring/file-types.ts";
+import type { WholeFile } from "../models/shown-files.ts";
+import type { TranscriptReader } from "../ports.ts";
+
+const TRIES = 3;
+/** Each round of a model sends the same pictures again. */
+const CACHE_BYTES_MAX = 48 * 1024 * 1024;
+
+type Asker = Pick<Dispatch, "task" | "conversation">;
+
+export class StepFiles {
+  private readonly reader: TranscriptReader;
+  private readonly kept = new BoundedMap<WholeFile>(CACHE_BYTES_MAX);
+
+  constructor(reader: TranscriptReader) {
+    this.reader = reader;
+  }
+
+  get bytes(): number {
+    return this.kept.bytes;
+  }
+
+  private async part({ task }: Asker, id: string, from: number) {
+    if (!isFileId(id)) throw new TriadError("TRIAD_FILE_NOT_FOUND", `"${id.slice(0, 80)}" is not the id of a file`);
+    const reply = await this.reader.ask({ kind: "readFile", task, file: idIn(spaceOf(task), nameIn(id)), from });
+    if (reply.kind !== "filePart") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator sent no part of the file");
+    return reply;
+  }
+
+  /** @throws TriadError if the conversation has no such file, or it can't be read */
+  async stream(asker: Asker, id: string): Promise<ReadableStream<Uint8Array>> {
+    return ReadableStream.from(this.parts(asker, id, await this.part(asker, id, 0)));
+  }
+
+  private async *parts(
+    asker: Asker,
+    id: string,
+    first: { readonly bytes: Uint8Array; readonly total: number },
+  ): AsyncGenerator<Uint8Array> {
+    for (let { bytes } = first, read = bytes.length; ; read += bytes.length) {
+      if (bytes.length === 0) throw new TriadError("TRIAD_FILE_UNAVAILABLE", "the store has only the beginning of the file");
+      yield bytes;
+      if (read >= first.total) return;
+      ({ bytes } = await this.part(asker, id, read));
+    }
+  }
+
+  /** For a model. Undefined if the file has more bytes than `bytesMax`. @throws TriadError */
+  async whole(asker: Asker, id: string, bytesMax: number): Promise<WholeFile | undefined> {
+    const key = `${asker.conversation} ${id}`;
+    let file = this.kept.get(key);
+    if (file === undefined) {
+      const first = await this.part(asker, id, 0);
+      if (first.total > bytesMax) return undefined;
+      const parts: Uint8Array[] = [];
+      for await (const part of this.parts(asker, id, first)) parts.push(part);
+      file = { type: first.type, base64: Buffer.concat(parts).toString("base64") };
+    }
+    this.kept.set(key, file, file.base64.length);
+    return file;
+  }
+
+  /** @throws TriadError */
+  async write({ task }: Asker, content: FileContent, name: string, attach: boolean): Promise<FileView> {
+    const isContent = typeof content === "string" || content instanceof Uint8Array || content instanceof Blob;
+    if (!isContent || typeof name !== "string")
+      throw new TriadError("TRIAD_STEP_INVALID", "turn.file needs a text, a Uint8Array or a Blob, and then a name");
+    const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
+    if (blob.size > limits.FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE");
+    for (let tries = 1; ; tries++) {
+      try {
+        return await this.send({ task, upload: randomUUID(), name: fileNameOf(name), attach }, blob);
+      } catch (error) {
+        if (tries === TRIES || !(error instanceof TriadError && error.retryable)) throw error;
+      }
+    }
+  }
+
+  private async send(about: { task: string; upload: string; name: string; attach: boolean }, blob: Blob): Promise<FileView> {
+    for (let from = 0, at = {}; ; from += limits.FILE_PART_BYTES) {
+      const to = from + limits.FILE_PART_BYTES;
+      const bytes = new Uint8Array(await blob.slice(from, to).arrayBuffer());
+      const reply = await this.reader.ask({ kind: "writeFile", ...about, ...at, from, bytes, isLast: to >= blob.size });
+      if (reply.kind !== "fileWritten") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator did not confirm a part of the file");
+      if (reply.file !== undefined) return reply.file;
+      at = { at: reply.at };
+    }
+  }
+}

@@ -1,0 +1,282 @@
+/**
+ * Runs the steps of one thread. Takes dispatches and aborts, enforces the time limit, and reports exactly one `ended` event per dispatch.
+ *
+ * - S1: One shared timer is set for the earliest deadline. A step gets a timer, an AbortController or a logger only if it asks for one.
+ * - S2: A step that ignores its abort signal gets SETTLE_GRACE_MS to end. Then its outcome is sent without it, and what it returns later is dropped.
+ * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt knows their results. The time limit still applies.
+ */
+import { type Dispatch, limits, quantiseScaled, TriadError } from "@triad/protocol";
+import { evidenceOf } from "@triad/protocol/negotiation";
+import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
+import { checkResult } from "../authoring/results/step-result.ts";
+import type { AgentTriple } from "../core/index.ts";
+import type { Halt } from "../effects/effect-call.ts";
+import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../effects/step-failure.ts";
+import type { Clock, StepOutcome } from "../ports.ts";
+import { withCheckedMessage } from "./checked-message.ts";
+import { checkChoice } from "./joined-answers.ts";
+import { exactChoice } from "./judge-choice.ts";
+import { StepTurn } from "./turn.ts";
+import type { TurnInTeam, TurnSurroundings } from "./turn-surroundings.ts";
+
+/** Resolution of the time limits. */
+const TICK_MS = 25;
+/** A timer of an ended step stays set, so it must not be set for long. */
+const TICK_MS_MAX = 1_000;
+/** Time for a step to end after its signal has fired. */
+export const SETTLE_GRACE_MS = 250;
+
+/** Events for the thread that runs the steps. */
+export interface RunnerEvents {
+  started(fence: number): void;
+  ended(fence: number, outcome: StepOutcome): void;
+}
+
+const NOTHING_SPENT = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+
+interface Running {
+  readonly dispatch: Dispatch;
+  readonly turn: StepTurn;
+  readonly startedAtMs: number;
+  readonly timeoutAtMs: number;
+  /** What the step's code threw while calls of it are still pending. */
+  thrown?: { readonly error: unknown };
+  /** Why the signal fired, and how long the step may still take to end. */
+  ending: { readonly because: StepFailure | "aborted"; readonly giveUpAtMs: number } | undefined;
+}
+
+export class StepRunner {
+  private readonly clock: Clock;
+  private readonly events: RunnerEvents;
+  private readonly surroundings: TurnInTeam;
+  private readonly scorer: AgentDefinition | undefined;
+  private readonly running = new Map<number, Running>();
+  private timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
+
+  constructor(team: TeamDefinition, clock: Clock, surroundings: TurnSurroundings, events: RunnerEvents) {
+    this.clock = clock;
+    this.surroundings = { ...surroundings, warned: new Set(), team: new Map(team.agents.map((agent) => [agent.name, agent])) };
+    this.scorer = team.scorer;
+    this.events = events;
+  }
+
+  get inFlight(): number {
+    return this.running.size;
+  }
+
+  get stateBytes(): number {
+    return this.surroundings.memory.bytes;
+  }
+
+  run(sent: Dispatch): void {
+    const dispatch = withCheckedMessage(sent);
+    const { fence } = dispatch;
+    const agent = this.agentOf(dispatch);
+    if (agent === undefined) {
+      const failure = failureOf(new TriadError("TRIAD_AGENT_UNKNOWN", `this worker's team has no agent "${dispatch.agent}"`));
+      this.events.ended(fence, { kind: "failed", ...failure, serviceMs: 0 });
+      return;
+    }
+    const turn = new StepTurn(dispatch, agent, tripleOf(agent, dispatch), this.surroundings, (how, asks) => this.halt(fence, how, asks));
+    const startedAtMs = this.clock.monotonicMs();
+    // Each call of an undo has the time limit for itself.
+    const timeoutAtMs = dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
+    this.running.set(fence, { dispatch, turn, startedAtMs, timeoutAtMs, ending: undefined });
+    this.tickBy(timeoutAtMs);
+    this.events.started(fence);
+    let returned: unknown;
+    try {
+      const gathered = turn.gather();
+      returned = gathered === undefined ? agent.step(turn) : gathered.then(() => (this.isOpen(fence) ? agent.step(turn) : undefined));
+    } catch (error) {
+      returned = Promise.reject(error);
+    }
+    if (dispatch.undoes === true) returned = turn.effects.undo(returned, agent.timeoutMs).then(() => turn.finish());
+    Promise.resolve(returned).then(
+      (result) => this.returned(fence, result),
+      (error: unknown) => this.threw(fence, error),
+    );
+  }
+
+  /** The agent as the step's variant changes it. */
+  private agentOf({ agent: name, variant }: Dispatch): AgentDefinition | undefined {
+    const agent = this.surroundings.team.get(name) ?? (name === this.scorer?.name ? this.scorer : undefined);
+    const change = variant === undefined ? undefined : agent?.changes?.get(variant);
+    return agent === undefined || change === undefined ? agent : { ...agent, ...change };
+  }
+
+  /** Whether the step may still begin. */
+  private isOpen(fence: number): boolean {
+    const held = this.running.get(fence);
+    return held !== undefined && held.ending === undefined;
+  }
+
+  /** The leader has voided the step. Its signal fires, and its result is not committed. */
+  abort(fence: number): void {
+    const held = this.running.get(fence);
+    if (held === undefined || held.ending !== undefined) return;
+    this.end(
+      held,
+      "aborted",
+      new TriadError(
+        "TRIAD_CANCELLED",
+        "the cluster ended the step: its task was cancelled or expired, or another worker has the step now",
+      ),
+    );
+  }
+
+  private end(held: Running, because: StepFailure | "aborted", reason: TriadError): void {
+    held.ending = { because, giveUpAtMs: this.clock.monotonicMs() + SETTLE_GRACE_MS };
+    this.tickBy(held.ending.giveUpAtMs);
+    // The leader voids a step that waits for a person, perhaps before it answers the question's intent. The agent's code must not see that as an abort.
+    if (held.turn.effectsSoFar?.isAsking === true) this.close(held.dispatch.fence, this.forcedOutcome(held));
+    else held.turn.abort(reason);
+  }
+
+  private returned(fence: number, result: unknown): void {
+    const held = this.running.get(fence);
+    if (held === undefined) return;
+    const effects = held.turn.effectsSoFar;
+    if (effects === undefined) this.settle(fence, () => this.finished(held, result));
+    else void effects.returned().then(() => this.settle(fence, () => this.finished(held, result)));
+  }
+
+  /** S3 */
+  private threw(fence: number, error: unknown): void {
+    const held = this.running.get(fence);
+    if (held === undefined) return;
+    if (held.ending === undefined) held.thrown = { error };
+    const effects = held.turn.effectsSoFar;
+    if (effects === undefined) this.settle(fence, () => this.failed(held, error));
+    else void effects.threw().then(() => this.settle(fence, () => this.failed(held, error)));
+  }
+
+  /** The journal can't continue. The step ends, and none of its code runs on. */
+  private halt(fence: number, how: Halt, asks?: readonly number[]): void {
+    const held = this.running.get(fence);
+    if (held === undefined || held.ending !== undefined) return;
+    const serviceMs = this.serviceMs(held);
+    if (how === "waits") this.close(fence, { kind: how, serviceMs, ...(asks === undefined ? {} : { asks }) });
+    else this.close(fence, { kind: how === "parked" ? "aborted" : how, serviceMs });
+  }
+
+  /** The step has ended by itself. If it was already being ended from outside, that reason wins over its result. */
+  private settle(fence: number, outcome: () => StepOutcome): void {
+    const held = this.running.get(fence);
+    if (held === undefined) return;
+    this.close(fence, held.ending === undefined ? outcome() : this.forcedOutcome(held));
+  }
+
+  private close(fence: number, outcome: StepOutcome): void {
+    this.running.get(fence)?.turn.modelsSoFar?.end();
+    this.running.delete(fence);
+    this.events.ended(fence, outcome);
+  }
+
+  private forcedOutcome(held: Running): StepOutcome {
+    const serviceMs = this.serviceMs(held);
+    const because = held.ending?.because ?? "aborted";
+    if (because === "aborted") return { kind: "aborted", serviceMs };
+    // The step had failed before its time ran out.
+    if (held.thrown !== undefined) return this.failed(held, held.thrown.error);
+    logFailure(held.turn, because);
+    return { kind: "failed", ...because, serviceMs };
+  }
+
+  private failed(held: Running, thrown: unknown): StepOutcome {
+    const failure = failureOf(held.turn.modelsSoFar?.reasonFor(thrown) ?? thrown);
+    const stack = stackOf(thrown);
+    logFailure(held.turn, failure, stack);
+    const outcome = { kind: "failed", ...failure, serviceMs: this.serviceMs(held) } as const;
+    const journal = held.turn.effectsSoFar;
+    const again = journal?.endedBy(thrown) ?? [];
+    const terminal = failure.terminal || journal?.isFinal(again) === true;
+    const standstill = again.length > 0 || terminal ? undefined : journal?.standstill(thrown);
+    return {
+      ...{ ...outcome, terminal },
+      ...(standstill === undefined ? {} : { error: { ...outcome.error, message: outcome.error.message + standstill } }),
+      ...(again.length === 0 ? {} : { again }),
+      ...(stack === undefined ? {} : { stack: stack.slice(0, limits.STACK_LENGTH_MAX) }),
+    };
+  }
+
+  private finished(held: Running, result: unknown): StepOutcome {
+    const { dispatch, turn } = held;
+    try {
+      const broken = turn.effectsSoFar?.broken;
+      if (broken !== undefined) throw broken;
+      turn.modelsSoFar?.checkTools();
+      const {
+        output: said,
+        facts,
+        quality,
+        next,
+        extras,
+        bytes,
+      } = checkResult(result, dispatch.ensemble, turn.modelsSoFar?.toolFacts.changed);
+      if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
+      const output = exactChoice(said, dispatch);
+      checkChoice(output, dispatch);
+      const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
+      return {
+        kind: "finished",
+        output,
+        facts,
+        ...(dispatch.terms === undefined ? { evidence: quantiseScaled(evidenceOf(output, facts)) } : {}),
+        usage: { tokensIn, tokensOut, costUsd },
+        serviceMs: this.serviceMs(held),
+        next,
+        ...extras,
+        bytes,
+        ...(quality === undefined ? {} : { quality }),
+        ...(turn.viewReport === undefined ? {} : { view: turn.viewReport }),
+      };
+    } catch (error) {
+      return this.failed(held, error);
+    }
+  }
+
+  private serviceMs({ startedAtMs }: Running): number {
+    return this.clock.monotonicMs() - startedAtMs;
+  }
+
+  private tickBy(dueMs: number): void {
+    if (this.timer !== undefined && this.timer.atMs <= dueMs + TICK_MS) return;
+    this.timer?.cancel();
+    const nowMs = this.clock.monotonicMs();
+    const delayMs = Math.min(Math.max(dueMs - nowMs, TICK_MS), TICK_MS_MAX);
+    this.timer = { atMs: nowMs + delayMs, cancel: this.clock.schedule(delayMs, () => this.tick()) };
+  }
+
+  private tick(): void {
+    this.timer = undefined;
+    const nowMs = this.clock.monotonicMs();
+    for (const [fence, held] of this.running) {
+      if (held.ending !== undefined) {
+        if (nowMs >= held.ending.giveUpAtMs) this.close(fence, this.forcedOutcome(held));
+      } else if (nowMs >= deadlineOf(held)) {
+        const timeoutMs = Math.round(held.timeoutAtMs - held.startedAtMs);
+        const awaited = held.turn.modelsSoFar?.clock.awaited(timeoutMs);
+        const journal = held.turn.effectsSoFar;
+        const isByHand = this.surroundings.team.get(held.dispatch.agent)?.instructed !== "rounds";
+        const failure = timeoutFailure(timeoutMs, awaited, journal?.underWay, isByHand && journal?.delivered.isLoopAtWork);
+        this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));
+      }
+    }
+    for (const held of this.running.values()) this.tickBy(deadlineOf(held));
+  }
+}
+
+/** It only moves to a later time, unless the step is ended. */
+const deadlineOf = ({ ending, timeoutAtMs, turn }: Running): number =>
+  ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0);
+
+/** Each step changes the conversation, and with it the context. So a triple is not kept for the next one. */
+function tripleOf({ template, prompt, capabilities }: AgentDefinition, { context }: Dispatch): AgentTriple {
+  return { prompt: template, promptVersion: prompt.version, context, capabilities };
+}
+
+/** If a later attempt succeeds, this log line is the only trace of the failed one. */
+function logFailure(turn: StepTurn, { error }: StepFailure, stack?: string): void {
+  turn.log.warn({ code: error.code, ...(stack === undefined ? {} : { stack }) }, `the attempt failed: ${error.message}`);
+}

@@ -1,0 +1,223 @@
+import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { AskOptions, EffectOptions } from "../authoring/turn.ts";
+import type { AgentTriple } from "../core/index.ts";
+import { DerivedRandomness } from "../effects/derived-randomness.ts";
+import type { JournalPorts, StepJournal } from "../effects/effect-call.ts";
+import { EffectJournal } from "../effects/effect-journal.ts";
+import { drawnSoFar } from "../effects/guesses/randomness.ts";
+import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import { sha256 } from "../sha256.ts";
+import { askPerson } from "../tools/ask-person.ts";
+import { type LinePorts, placeFor } from "../tools/call-limits.ts";
+import { sleep } from "../tools/sleep.ts";
+import { inOrder } from "./event-order.ts";
+import { misspeltOptions } from "./misspelt-options.ts";
+import { plainFacts } from "./plain-facts.ts";
+import { StepTraps } from "./step-traps.ts";
+import { contextOf } from "./turn-context.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+
+export abstract class TurnBase {
+  readonly task: string;
+  readonly step: number;
+  readonly agent: string;
+  readonly conversation: string;
+  readonly attempt: number;
+  readonly user: string | undefined;
+  protected readonly dispatch: Dispatch;
+  protected readonly definition: AgentDefinition;
+  protected readonly triple: AgentTriple;
+  protected readonly surroundings: TurnInTeam;
+  private controller: AbortController | undefined;
+  protected abortReason: unknown;
+  private plainFacts: Readonly<Record<string, Json>> | undefined;
+  private wanted: Requirements | undefined;
+  private events: readonly TranscriptEvent[] | undefined;
+  private contextVector: Float32Array | undefined;
+  private key: string | undefined;
+  private logger: Logger | undefined;
+  private journal: EffectJournal | undefined;
+  private derived: DerivedRandomness | undefined;
+  private firstBegan: number | undefined;
+  protected readonly prompts: Map<string, string> = new Map();
+  private readonly begin: StepBegin;
+  private readonly halt: JournalPorts["halt"];
+  protected readonly traps: StepTraps = new StepTraps();
+
+  constructor(dispatch: Dispatch, definition: AgentDefinition, triple: AgentTriple, surroundings: TurnInTeam, halt: JournalPorts["halt"]) {
+    this.halt = halt;
+    this.task = dispatch.task;
+    this.step = dispatch.step;
+    this.agent = dispatch.agent;
+    this.conversation = dispatch.conversation;
+    this.attempt = dispatch.attempt;
+    this.user = dispatch.user;
+    this.dispatch = dispatch;
+    this.definition = definition;
+    this.triple = triple;
+    this.surroundings = surroundings;
+    this.begin = { atMs: Date.now(), drawn: drawnSoFar(), prompts: this.prompts, version: surroundings.version };
+  }
+
+  get input(): string {
+    this.traps.read("message");
+    return this.dispatch.input;
+  }
+
+  get isCalled(): boolean {
+    return this.dispatch.called === true;
+  }
+
+  get isJudge(): boolean {
+    return this.dispatch.joins?.aggregate === "judge";
+  }
+
+  get facts(): Readonly<Record<string, Json>> {
+    this.plainFacts ??= plainFacts(this.dispatch.facts);
+    return this.plainFacts;
+  }
+
+  async latestFacts(): Promise<Readonly<Record<string, Json>>> {
+    const call = { kind: "note", name: "turn.latestFacts", input: null, onDoubt: "sameKey" } as const;
+    const facts = await this.callEffects("latestFacts").run(call, () => this.surroundings.memory.latestFacts(this.dispatch));
+    return plainFacts(facts as Readonly<Record<string, Json>>);
+  }
+
+  /** Sorted by name, like the facts. */
+  get requires(): Requirements {
+    this.wanted ??= Object.fromEntries(Object.entries(this.dispatch.requires).sort(([a], [b]) => (a < b ? -1 : 1)));
+    return this.wanted;
+  }
+
+  get transcript(): readonly TranscriptEvent[] {
+    this.traps.read("both");
+    this.events ??= spoken(this.dispatch.events).map(inOrder);
+    const { answered } = this;
+    return answered.length === 0 ? this.events : [...this.events, ...answered.map(inOrder)];
+  }
+
+  /** The step's questions in the chat, and their answers, as far as its code has waited for them. */
+  protected get answered(): readonly TranscriptEvent[] {
+    const waitedAt = this.journal?.delivered.waitedAt ?? 0;
+    return this.dispatch.newer?.answered.filter(({ at }) => at <= waitedAt) ?? [];
+  }
+
+  get context(): Float32Array {
+    this.contextVector ??= contextOf(this.dispatch, this.triple.context);
+    return this.contextVector;
+  }
+
+  get signal(): AbortSignal {
+    if (this.controller === undefined) {
+      this.controller = new AbortController();
+      if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
+    }
+    return this.controller.signal;
+  }
+
+  get idempotencyKey(): string {
+    this.key ??= sha256(encodeCanonical({ task: this.task, step: this.step, member: this.dispatch.member }));
+    return this.key;
+  }
+
+  get log(): Logger {
+    this.logger ??= this.surroundings.log.child({ agent: this.agent, task: this.task, step: this.step, attempt: this.attempt });
+    return this.logger;
+  }
+
+  /** Fires the signal now, or as soon as the step asks for it. */
+  abort(reason: unknown): void {
+    this.abortReason ??= reason;
+    this.controller?.abort(reason);
+    this.journal?.abort(reason);
+  }
+
+  /** The journal of effects. Undefined if the step has not called any. */
+  get effectsSoFar(): EffectJournal | undefined {
+    return this.journal;
+  }
+
+  get effects(): EffectJournal {
+    if (this.journal === undefined) {
+      this.journal = this.newJournal();
+      if (this.abortReason !== undefined) this.journal.abort(this.abortReason);
+    }
+    return this.journal;
+  }
+
+  private newJournal(): EffectJournal {
+    const { dispatch, surroundings, halt, begin } = this;
+    const { journalOf = (ports: JournalPorts) => new EffectJournal(dispatch, ports) } = surroundings;
+    return journalOf({
+      recorder: surroundings.effects,
+      begin,
+      halt,
+      nowMs: () => surroundings.nowMs(),
+      readBody: (body) => surroundings.memory.readBody(body),
+      warn: (message) => this.log.warn(message),
+    });
+  }
+
+  protected get randomness(): DerivedRandomness {
+    this.derived ??= new DerivedRandomness(this.idempotencyKey);
+    return this.derived;
+  }
+
+  protected checkNames(method: Parameters<typeof misspeltOptions>[0], options: unknown): void {
+    for (const problem of misspeltOptions(method, options)) this.log.warn(problem);
+  }
+
+  async sleep(time: number | string | Date): Promise<void> {
+    await sleep(time, this.callEffects("sleep"));
+  }
+
+  protected callEffects(what: string): StepJournal {
+    this.randomness.turnOff(what);
+    return this.effects;
+  }
+
+  async ask(question: string, options: AskOptions = {}): Promise<never> {
+    this.checkNames("ask", options);
+    this.randomness.turnOff("ask");
+    // The type follows from the schema, which has been checked.
+    return (await askPerson(question, options, this.effects)) as never;
+  }
+
+  protected abstract get linePorts(): LinePorts;
+
+  async effect<T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options: EffectOptions = {}): Promise<T> {
+    this.randomness.turnOff(name);
+    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
+    const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
+    return (await this.effects.run(
+      { kind: "effect", name, input, onDoubt, certain, undo, place, readOnly, ...(id === undefined ? {} : { id }) },
+      run,
+    )) as T;
+  }
+
+  now(): number {
+    this.effects.delivered.timeReads++;
+    return this.stepTime();
+  }
+
+  private stepTime(): number {
+    const { movedTo } = this.effects.delivered;
+    if (movedTo !== undefined) return Math.max(movedTo, this.firstBegan ?? 0);
+    this.firstBegan ??= this.effects.note("turn.now", () => this.begin.atMs);
+    return this.firstBegan;
+  }
+
+  lastResultAt(): number {
+    return this.effects.delivered.latestAt ?? this.stepTime();
+  }
+
+  random(): number {
+    return this.randomness.random();
+  }
+
+  uuid(): string {
+    return this.randomness.uuid();
+  }
+}

@@ -1,0 +1,114 @@
+/** The part of a turn that an agent with instructions needs: its system message, its history, and its rounds. */
+import { type Dispatch, MESSAGES_LEVEL, type TranscriptEvent, TriadError } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import { z } from "zod";
+import type { AgentDefinition } from "../authoring/define.ts";
+import { labelOf } from "../authoring/model-label.ts";
+import type { GenerateOptions, StepResult, Turn } from "../authoring/turn.ts";
+import { countTokens } from "../core/index.ts";
+import { askTools, ownTools } from "../loop/agent-tools.ts";
+import { newest } from "../loop/fit.ts";
+import { entryOf, type History } from "../loop/history.ts";
+import { newestMessages, readerOf } from "../loop/released-messages.ts";
+import { round } from "../loop/round.ts";
+import type { GenerationPorts } from "../models/call-model.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+import { contextTokensOf } from "./turn-view.ts";
+
+export interface TurnLoopPorts {
+  readonly turn: Turn;
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly surroundings: TurnInTeam;
+  generation(): GenerationPorts;
+  /** The step's own questions in the chat, and their answers. */
+  answered(): readonly TranscriptEvent[];
+}
+
+/** How much of a conversation without a summary the loop reads, and then sums up. */
+const UNSUMMED_TOKENS_MAX = 400_000;
+const CHOICE = z.object({ answer: z.string(), why: z.string() });
+
+export class TurnLoop {
+  private readonly ports: TurnLoopPorts;
+  /** For a step with its own code. The loop reads both only when it asks the model, so never in a replay. */
+  private gathered: { readonly instructions: string; readonly history: History } | undefined;
+
+  constructor(ports: TurnLoopPorts) {
+    this.ports = ports;
+  }
+
+  get instructions(): string {
+    return this.gathered?.instructions ?? "";
+  }
+
+  /** Returns undefined if nothing has to be loaded. */
+  gather(): Promise<void> | undefined {
+    const { definition, dispatch, surroundings } = this.ports;
+    if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
+    const loading = Promise.all([this.readInstructions(), surroundings.memory.histories.load(dispatch, contextTokensOf(definition))]);
+    return loading.then(([instructions, history]) => {
+      this.gathered = { instructions, history };
+    });
+  }
+
+  /** Undefined in a step of the loop. @param tools those that the model will be given */
+  messages(tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {}): ModelMessage[] | undefined {
+    const { dispatch, definition, answered } = this.ports;
+    if (this.gathered === undefined) return undefined;
+    const { instructions, history } = this.gathered;
+    const entries = [...history.entries, ...answered().map((event) => entryOf(event, event.text))];
+    // The rest is for the tools, and for their results in this step.
+    const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
+    // With a list, nobody knows yet which model will read them.
+    const model = definition.fallbacks === undefined && definition.model !== undefined ? labelOf(definition.model) : undefined;
+    // A member of an ensemble gets every round as that of another model. A start that an earlier release has recorded must send what it sent then.
+    const isMember =
+      definition.instructed === "rounds" &&
+      [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(({ kind }) => kind !== undefined);
+    if (isMember && (dispatch.level ?? 0) >= MESSAGES_LEVEL)
+      return newest({ ...history, entries }, dispatch, undefined, Math.max(room, 1)) as ModelMessage[];
+    return newestMessages({ ...history, entries }, readerOf(dispatch, model, tools, Math.max(room, 1)));
+  }
+
+  /** The options of `turn.generate`, with the instructions and the history where they name none. */
+  withDefaults(options: GenerateOptions): GenerateOptions {
+    if (this.gathered === undefined) return options;
+    const hasOwn = options.prompt !== undefined || options.messages !== undefined;
+    return { system: this.instructions, ...(hasOwn ? {} : { messages: this.messages(options.tools) ?? [] }), ...options };
+  }
+
+  async round(): Promise<StepResult> {
+    const { turn, dispatch, definition, surroundings, generation } = this.ports;
+    if (dispatch.ensemble) return this.asMember();
+    const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * contextTokensOf(definition));
+    return round({
+      turn,
+      dispatch,
+      definition,
+      team: surroundings.team,
+      generation: generation(),
+      instructions: () => this.readInstructions(),
+      history: () => surroundings.memory.histories.load(dispatch, tokensMax),
+    });
+  }
+
+  /** The members of an ensemble share one step, and must not see each other's rounds. So each makes all its rounds in that step. */
+  private async asMember(): Promise<StepResult> {
+    const { turn, dispatch, definition, surroundings } = this.ports;
+    const { calls = [], roundsMax = 1 } = definition;
+    const own = Object.entries(await ownTools(this.ports)).filter(([, tool]) => typeof tool.execute === "function");
+    const tools = { ...Object.fromEntries(own), ...askTools(calls, surroundings.team, turn, () => undefined) };
+    const schema = dispatch.joins?.aggregate === "judge" ? CHOICE : definition.output;
+    const { text, output = text } = await turn.generate({ tools, roundsMax, ...(schema === undefined ? {} : { schema }) });
+    return turn.finish({ output });
+  }
+
+  private async readInstructions(): Promise<string> {
+    const { turn, definition } = this.ports;
+    const { instructions } = definition;
+    const text = typeof instructions === "function" ? await instructions({ facts: turn.facts, user: turn.user }) : instructions;
+    if (typeof text === "string") return text;
+    throw new TriadError("TRIAD_STEP_INVALID", `\`instructions\` of agent "${definition.name}" returned no text`);
+  }
+}

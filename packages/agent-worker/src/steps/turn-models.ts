@@ -1,0 +1,326 @@
+/** The part of a turn that asks models. It also tracks their cost and the time that the step spent waiting for them. */
+import { hash } from "node:crypto";
+import { crc32 } from "node:zlib";
+import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
+import { type Dispatch, type Json, spaceOf, TriadError, withoutLogins } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../authoring/define.ts";
+import { labelOf } from "../authoring/model-label.ts";
+import type { ByVectors } from "../authoring/routing/vector-types.ts";
+import type {
+  AnyEmbeddingModel,
+  AnyModel,
+  Generated,
+  GenerateOptions,
+  McpServer,
+  Tool,
+  ToolCallOptions,
+  ToolGroup,
+  Turn,
+} from "../authoring/turn.ts";
+import type { StepJournal } from "../effects/effect-call.ts";
+import { recordPaid } from "../effects/paid-call.ts";
+import { isPinned } from "../effects/step-rules.ts";
+import type { Model, ModelRequest } from "../model.ts";
+import type { ModelPorts, Spent } from "../models/ask-model.ts";
+import { byVectorsOf } from "../models/by-vectors.ts";
+import type { GenerationPorts } from "../models/call-model.ts";
+import { cutShortNote, earlyEnd } from "../models/early-end.ts";
+import { embed } from "../models/embed.ts";
+import { generate, MORE_ROUNDS } from "../models/generate.ts";
+import { messagesAsJson } from "../models/given-messages.ts";
+import { ModelClock } from "../models/model-clock.ts";
+import type { ListedModel } from "../models/model-list.ts";
+import { recordedModel } from "../models/recorded-model.ts";
+import { SdkPrompts } from "../models/sdk-prompt.ts";
+import type { ShownFiles } from "../models/shown-files.ts";
+import type { CallParty, EffectRecorder, McpLink, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import { ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { isExecuted } from "../tools/executed-tool.ts";
+import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
+import { asJson, callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
+import { ToolFacts } from "../tools/tool-facts.ts";
+import { inputOf } from "../tools/tool-input.ts";
+import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
+import { contextTokensOf } from "./turn-view.ts";
+
+/** What TurnModels needs from the turn and its thread. */
+export interface TurnModelsPorts {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly stepTurn: Turn;
+  readonly recorder: EffectRecorder;
+  readonly wholeFile: ShownFiles["whole"];
+  effects(): StepJournal;
+  signal(): AbortSignal;
+  log(): Logger;
+  emit(text: string): void;
+  nowMs(): number;
+  /** @param other a model to use instead of the agent's own */
+  model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
+  readonly sdk: SdkPorts;
+  modelCalled(call: ModelCall): void;
+  readonly turnAtModel?: TurnAtModel | undefined;
+  readonly sleep?: Sleep | undefined;
+}
+
+/** A guardrail must see an answer before the user does. */
+export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean => holdsText === true && called !== true;
+
+export class TurnModels {
+  readonly clock: ModelClock;
+  readonly toolFacts: ToolFacts;
+  /** Whether the step has asked a model for an answer. */
+  hasAsked = false;
+  private readonly ports: TurnModelsPorts;
+  private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  private readonly unrecorded = new UnrecordedTools();
+  private readonly prompts = new SdkPrompts();
+  private readonly links: McpLink[] = [];
+  /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
+  private ended: { readonly error: unknown } | undefined;
+  /** The last answer that the AI SDK got. */
+  private last: { readonly model: string; readonly answer: LanguageModelV4GenerateResult } | undefined;
+
+  constructor(ports: TurnModelsPorts) {
+    this.ports = ports;
+    this.clock = new ModelClock(() => ports.nowMs());
+    this.toolFacts = new ToolFacts(() => ports.stepTurn.facts);
+  }
+
+  get usage(): Spent {
+    return this.spent;
+  }
+
+  /** @param prompt renders the agent's prompt, used if the options have none */
+  async generate(options: GenerateOptions, prompt: () => string): Promise<Generated> {
+    const { ports } = this;
+    this.hasAsked = true;
+    const generated = await generate(requestOf(options, prompt), options, this.generationPorts);
+    const { cutShort, roundsSpent } = generated;
+    if (cutShort !== undefined) ports.log().warn({ cutShort }, cutShortNote(cutShort));
+    if (roundsSpent === true)
+      ports.log().warn(`the model used all its rounds and had to answer without further tool calls; to allow more, ${MORE_ROUNDS}`);
+    return generated;
+  }
+
+  get generationPorts(): GenerationPorts {
+    const { definition, dispatch, emit } = this.ports;
+    const models = this.listed;
+    return {
+      ...this.modelPorts,
+      models,
+      declared: models[0]?.declared,
+      settings: definition.settings,
+      contextTokens: contextTokensOf(definition),
+      holdsText: holdsText(definition, dispatch),
+      ask: this.ports.sdk.ask,
+      emit,
+    };
+  }
+
+  /** The agent's models, in the order in which they are asked. */
+  private get listed(): readonly ListedModel[] {
+    const { definition, model: load } = this.ports;
+    const { modelObject: _, ...agent } = definition;
+    return [definition, ...(definition.fallbacks ?? [])].map((one) => {
+      const { model, price, withinMs } = one;
+      return {
+        declared: model && labelOf(model),
+        price,
+        withinMs,
+        load: () => load(one === definition ? definition : { ...agent, ...one }),
+      };
+    });
+  }
+
+  embed(text: string): Promise<Float32Array> {
+    const { definition, model } = this.ports;
+    return embed(text, definition.embedding, (of) => model(definition, of), this.modelPorts);
+  }
+
+  byVectors(embedding: NonNullable<AgentDefinition["embedding"]>): ByVectors {
+    const { definition, model, log } = this.ports;
+    return byVectorsOf(
+      embedding,
+      () => model(definition, embedding.model),
+      this.modelPorts,
+      (message) => log().warn(message),
+    );
+  }
+
+  /** @throws the error of a tool that must end the step, even if the AI SDK caught it */
+  checkTools(): void {
+    if (this.ended !== undefined) throw this.ended.error;
+  }
+
+  /** What really ended the step, if the AI SDK's error does not say it. */
+  reasonFor(thrown: unknown): unknown {
+    return (this.last === undefined ? undefined : earlyEnd(thrown, this.last.model, this.last.answer)) ?? thrown;
+  }
+
+  /** A model for the AI SDK whose calls are recorded as effects. */
+  recorded(other?: AnyModel): LanguageModelV4 {
+    const { ports } = this;
+    const chosen = other ?? ports.definition.modelObject ?? ports.definition.model;
+    if (chosen === undefined)
+      throw new TriadError("TRIAD_MODEL_UNKNOWN", `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`);
+    const isNamed = typeof chosen === "string";
+    const { price } = ports.definition;
+    const models =
+      other === undefined ? this.listed : [{ declared: labelOf(other), price, load: () => ports.model(ports.definition, other) }];
+    const loaders = new Map(models.map((model) => [model, once(() => model.load())]));
+    const load = (model: ListedModel): Promise<Model> => (loaders.get(model) as () => Promise<Model>)();
+    const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
+    return recordedModel(
+      { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
+      {
+        ...this.modelPorts,
+        label: labelOf(chosen),
+        promptTokens: contextTokensOf(ports.definition),
+        prompts: this.prompts,
+        models,
+        load,
+        answered: (answer) => {
+          this.hasAsked = true;
+          for (const warning of this.unrecorded.warnings(this.last?.answer)) ports.log().warn(warning);
+          this.last = { model: labelOf(chosen), answer };
+        },
+        checkTools: () => this.checkTools(),
+      },
+    );
+  }
+
+  async mcp(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
+    const link = await this.ports.sdk.mcp(server);
+    this.links.push(link);
+    const effect = { kind: "listing", name: "mcp", input: { server: link.label }, onDoubt: "sameKey", readOnly: true } as const;
+    return link.tools(await this.ports.effects().run(effect, () => link.definitions()));
+  }
+
+  /** Called when the step is over. */
+  end(): void {
+    for (const link of this.links.splice(0)) {
+      link
+        .close()
+        .catch((error: unknown) =>
+          this.ports.log().warn(`the connection to the MCP server ${withoutLogins(link.label)} was not closed cleanly: ${String(error)}`),
+        );
+    }
+  }
+
+  /** The same tools, with their calls recorded as effects. Tools that the provider runs itself are left as they are. */
+  tools<T extends ToolGroup>(tools: T): T {
+    if (Array.isArray(tools)) return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
+    return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)])) as T;
+  }
+
+  private tool(name: string, tool: Tool): object {
+    this.unrecorded.exempt(name);
+    const foreign = foreignTool(name, tool, (use) => this.use(use));
+    if (foreign === undefined && !isExecuted(name, tool)) return tool;
+    checkToolName(name);
+    if (foreign !== undefined) return foreign;
+    const { needsApproval: _, toModelOutput: outputOf = plainOutput, ...rest } = tool;
+    /** Arguments that people have changed, by the id of the call. */
+    const changes = new Map<string, Json>();
+    const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
+      const { toolCallId } = options;
+      changes.delete(toolCallId); // Some models use an id again.
+      return this.use({ name, tool, input, toolCallId, options, onChanged: (known) => changes.set(toolCallId, known) });
+    };
+    const toModelOutput = (end: unknown): unknown => {
+      // Mastra passes the result itself.
+      if (!isEndOfCall(end)) return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
+      const changed = changes.get(end.toolCallId);
+      if (changed === undefined) return outputOf(end as never);
+      return inputOf({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(async (input) =>
+        withChangeNote(await outputOf({ ...end, input } as never), changed),
+      );
+    };
+    return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
+  }
+
+  private async use(use: ToolUse): Promise<unknown> {
+    const ports = this.modelPorts;
+    try {
+      return await callTool(use, ports);
+    } catch (error) {
+      const isTold = error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
+      if (!isTold) this.ended ??= { error };
+      throw error;
+    }
+  }
+
+  get modelPorts(): ModelPorts {
+    const { ports, clock } = this;
+    const { dispatch, definition, turnAtModel } = ports;
+    return {
+      effects: ports.effects(),
+      toolFacts: this.toolFacts,
+      stepTurn: ports.stepTurn,
+      wholeFile: ports.wholeFile,
+      warn: (message) => ports.log().warn(message),
+      price: definition.price,
+      identifiesByParts: isPinned(dispatch),
+      budgetLeftUsd: () => (dispatch.budgetLeftUsd === undefined ? undefined : dispatch.budgetLeftUsd - this.spent.costUsd),
+      signal: () => ports.signal(),
+      nowMs: () => ports.nowMs(),
+      random: Math.random,
+      log: (message) => ports.log().info(message),
+      modelCalled: (call) => ports.modelCalled(call),
+      spend: (spent) => this.spend(spent),
+      waitFor: (label) => clock.waitFor(label),
+      pause: () => clock.pause(),
+      turn: turnAtModel && ((line, signal, limits) => turnAtModel(line, signal, { limits, party: partyOf(dispatch, ports.stepTurn) })),
+      paidApart: (model, usage) => recordPaid(dispatch, ports.recorder, { model, usage }),
+      sleep: ports.sleep,
+    };
+  }
+
+  private spend({ tokensIn, tokensOut, costUsd }: Spent): void {
+    const { spent } = this;
+    this.spent = { tokensIn: spent.tokensIn + tokensIn, tokensOut: spent.tokensOut + tokensOut, costUsd: spent.costUsd + costUsd };
+  }
+}
+
+const partyOf = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [crc32(spaceOf(task)), crc32(user)];
+
+function isEndOfCall(end: unknown): end is { readonly toolCallId: string } {
+  return typeof end === "object" && end !== null && "toolCallId" in end && "input" in end && "output" in end;
+}
+
+/** The SDK's own output for the model, but also for maps, sets and big integers. */
+const plainOutput = (({ output }: { readonly output: unknown }) =>
+  typeof output === "string" ? { type: "text", value: output } : { type: "json", value: asJson(output) }) as NonNullable<
+  Tool["toModelOutput"]
+>;
+
+function requestOf(options: GenerateOptions, promptOf: () => string): ModelRequest {
+  const { messages } = options;
+  const told = messages === undefined ? undefined : messagesAsJson(messages);
+  const prompt = options.prompt ?? (messages === undefined ? promptOf() : lastTextOf(messages));
+  const asked = told === undefined ? prompt : JSON.stringify(told);
+  return {
+    prompt,
+    key: options.key ?? hash("sha256", asked, "hex"),
+    ...(told === undefined ? {} : { messages: told }),
+    ...(options.system === undefined ? {} : { system: options.system }),
+    ...(options.temperature === undefined ? {} : { temperature: options.temperature }),
+    ...(options.outputTokensMax === undefined ? {} : { outputTokensMax: options.outputTokensMax }),
+  };
+}
+
+function lastTextOf(messages: NonNullable<GenerateOptions["messages"]>): string {
+  const { content = "" } = messages.findLast(({ role }) => role === "user") ?? {};
+  if (typeof content === "string") return content;
+  return content.map((part) => ("text" in part && typeof part.text === "string" ? part.text : "")).join("");
+}
+
+function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | undefined;
+  return () => {
+    made ??= make();
+    return made;
+  };
+}

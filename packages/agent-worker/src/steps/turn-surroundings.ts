@@ -1,0 +1,36 @@
+/** What a turn needs from its thread. */
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { AnyEmbeddingModel, AnyModel } from "../authoring/turn.ts";
+import type { JournalPorts } from "../effects/effect-call.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { Model } from "../model.ts";
+import type { EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import type { ConversationMemory } from "./conversation-memory.ts";
+
+export interface TurnSurroundings {
+  readonly memory: ConversationMemory;
+  readonly effects: EffectRecorder;
+  readonly log: Logger;
+  nowMs(): number;
+  /** @param other a model to use instead of the agent's own */
+  model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
+  readonly sdk: SdkPorts;
+  emit(fence: number, text: string): void;
+  modelCalled(call: ModelCall): void;
+  /** Absent without a cluster. */
+  readonly turnAtModel?: TurnAtModel;
+  /** Pauses before a model is asked again. Default: a timer. */
+  readonly sleep?: Sleep;
+  /** Makes the journal of a step. Tests set it, for their stand-ins. */
+  readonly journalOf?: (ports: JournalPorts) => EffectJournal;
+  /** Version of the team's code. */
+  readonly version?: string;
+}
+
+export interface TurnInTeam extends TurnSurroundings {
+  /** The agents by name. */
+  readonly team: ReadonlyMap<string, AgentDefinition>;
+  /** Warnings that this thread has given, with their agents. Each is given once. */
+  readonly warned: Set<string>;
+}

@@ -1,0 +1,289 @@
+/**
+ * The `turn` object of a step. Expensive parts (facts as a plain object, context vector, abort signal, logger, view) are created on first use. Most steps need
+ * few of them, and a step must cost the same after 2 hand-offs as after 1,000.
+ */
+
+import type { LanguageModelV4 } from "@ai-sdk/provider";
+import type { FileView, Json, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import { isSchema } from "../authoring/answer-schema.ts";
+import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
+import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
+import { finishResult, handoffResult } from "../authoring/results/step-result.ts";
+import type { RoutingTurn } from "../authoring/routing/routing-step.ts";
+import type { ScoringTurn } from "../authoring/scores/scoring-step.ts";
+import type {
+  Answer,
+  AnyModel,
+  Callee,
+  CallOptions,
+  FanOutCall,
+  FanOutOptions,
+  FinishResult,
+  GenerateOptions,
+  HandoffOptions,
+  HandoffResult,
+  McpServer,
+  PromptOptions,
+  Recalled,
+  ResultOptions,
+  ServerTools,
+  StepResult,
+  ToolGroup,
+  Turn,
+  Typed,
+} from "../authoring/turn.ts";
+import { isPinned } from "../effects/step-rules.ts";
+import { within } from "../effects/within.ts";
+import { callAgent, fanOut } from "../tools/agent-calls.ts";
+import type { LinePorts } from "../tools/call-limits.ts";
+import type { CallPorts } from "../tools/remote-call.ts";
+import { EmittedText } from "./emitted-text.ts";
+import { fileInOrder } from "./event-order.ts";
+import { answersOf } from "./joined-answers.ts";
+import { choiceSchema } from "./judge-choice.ts";
+import { TurnBase } from "./turn-base.ts";
+import { TurnLoop } from "./turn-loop.ts";
+import { holdsText, TurnModels } from "./turn-models.ts";
+import { recall } from "./turn-recall.ts";
+import { TurnView } from "./turn-view.ts";
+import { needsMemory } from "./user-recall.ts";
+
+export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
+  private modelsMade: TurnModels | undefined;
+  private viewMade: TurnView | undefined;
+  private readonly emitted = new EmittedText();
+  private readonly loop: TurnLoop | undefined;
+
+  constructor(...given: ConstructorParameters<typeof TurnBase>) {
+    super(...given);
+    const { dispatch, definition, surroundings } = this;
+    if (definition.instructed === undefined) return;
+    const generation = () => this.models.generationPorts;
+    this.loop = new TurnLoop({ turn: this, dispatch, definition, surroundings, generation, answered: () => this.answered });
+  }
+
+  get instructions(): string {
+    return this.loop?.instructions ?? "";
+  }
+
+  get admission(): LoopTurn["admission"] {
+    return this.dispatch;
+  }
+
+  forGuardrails(message?: Message): Turn {
+    const generate = (options: GenerateOptions = {}): Promise<never> => this.generateWith(options, () => (message ?? this.dispatch).input);
+    const changed: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
+    const own = (name: keyof StepTurn): unknown => (typeof this[name] === "function" ? this[name].bind(this) : this[name]);
+    return new Proxy(this, { get: (_turn, name: keyof StepTurn) => (Object.hasOwn(changed, name) ? changed[name] : own(name)) });
+  }
+
+  round(): Promise<StepResult> {
+    return (this.loop as TurnLoop).round();
+  }
+
+  get viewReport(): ViewReport | undefined {
+    return this.viewMade?.report;
+  }
+
+  /** Loads the parts of the conversation that a step with a model needs. Returns undefined if nothing has to be loaded. */
+  gather(): Promise<void> | undefined {
+    if (this.loop !== undefined) return this.loop.gather();
+    return this.definition.model === undefined ? undefined : this.view.gather();
+  }
+
+  private get view(): TurnView {
+    const { dispatch, definition, surroundings } = this;
+    this.viewMade ??= new TurnView({
+      dispatch,
+      definition,
+      template: this.triple.prompt,
+      memory: surroundings.memory,
+      answered: () => this.answered,
+      isAgent: (name) => surroundings.team.has(name),
+      warn: (message) => this.log.warn(message),
+    });
+    return this.viewMade;
+  }
+
+  /** Undefined if the step has not used a model yet. */
+  get modelsSoFar(): TurnModels | undefined {
+    return this.modelsMade;
+  }
+
+  protected get linePorts(): LinePorts {
+    return this.models.modelPorts;
+  }
+
+  private get models(): TurnModels {
+    const { dispatch, definition, surroundings } = this;
+    this.modelsMade ??= new TurnModels({
+      ...surroundings,
+      dispatch,
+      definition,
+      stepTurn: this,
+      recorder: surroundings.effects,
+      wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
+      effects: () => this.effects,
+      signal: () => this.signal,
+      log: () => this.log,
+      emit: (text) => this.emit(text),
+    });
+    return this.modelsMade;
+  }
+
+  prompt(values: Readonly<Record<string, Json | undefined>> = {}, options: PromptOptions = {}): string {
+    this.traps.rendered(this.triple.prompt);
+    const prompt = this.view.prompt(values, options);
+    if (prompt !== "") this.prompts.set(prompt, JSON.stringify(values));
+    return prompt;
+  }
+
+  messages(values: Readonly<Record<string, Json | undefined>> = {}, options: PromptOptions = {}): ModelMessage[] {
+    const history = this.loop?.messages();
+    if (history !== undefined) return history;
+    this.traps.rendered(this.triple.prompt);
+    this.traps.read("history");
+    // Other steps see the newest events, so each call notes how many there were.
+    const upTo = isPinned(this.dispatch) ? Number.POSITIVE_INFINITY : this.effects.note("turn.messages", () => this.dispatch.eventsTotal);
+    return this.view.messages(values, options, upTo);
+  }
+
+  async recall(query: string, options: number | RecallOptions = {}): Promise<readonly Recalled[]> {
+    const { dispatch, surroundings } = this;
+    this.traps.read("history");
+    const byVectors: RoutingTurn["byVectors"] = (...given) => this.byVectors(...given);
+    return recall(query, options, { dispatch, memory: surroundings.memory, byVectors, effects: () => this.callEffects("recall") });
+  }
+
+  needsMemory(what: string): void {
+    needsMemory(this.dispatch, what);
+  }
+
+  get files(): readonly FileView[] {
+    return (this.dispatch.files ?? []).map(fileInOrder);
+  }
+
+  async file(content: FileContent, name: string, { attach = true }: FileOptions = {}): Promise<FileView> {
+    const { dispatch, surroundings } = this;
+    const write = async (): Promise<FileView> => fileInOrder(await surroundings.memory.files.write(dispatch, content, name, attach));
+    const effects = this.callEffects("file");
+    // Within a tool, the tool's own result is recorded.
+    if (within.getStore() === effects) return write();
+    return (await effects.run({ kind: "note", name: "turn.file", input: { name }, onDoubt: "sameKey" }, write)) as FileView;
+  }
+
+  get choice(): RoutingTurn["choice"] {
+    return this.dispatch.choice;
+  }
+
+  get byVectors(): RoutingTurn["byVectors"] {
+    const { embedding } = this.definition;
+    return embedding?.compares === true ? this.models.byVectors(embedding) : async () => undefined;
+  }
+
+  get scoring(): ScoringTurn["scoring"] {
+    return this.dispatch;
+  }
+
+  latestEvents(count: number): Promise<readonly TranscriptEvent[]> {
+    return this.surroundings.memory.load(this.dispatch, count);
+  }
+
+  readBody(body: StoredBody): Promise<string> {
+    return this.surroundings.memory.readBody(body);
+  }
+
+  async answers(): Promise<readonly Answer[]> {
+    return answersOf(this.dispatch, this.surroundings.memory);
+  }
+
+  async read(what: TranscriptEvent | FileView | string): Promise<never> {
+    const { memory } = this.surroundings;
+    // The type follows from the argument.
+    if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
+    return (await memory.files.stream(this.dispatch, typeof what === "string" ? what : what.id)) as never;
+  }
+
+  async generate(given: GenerateOptions = {}): Promise<never> {
+    const { tools } = this.definition;
+    const options = tools === undefined ? given : { tools, ...given };
+    return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () => this.prompt(options.values, options));
+  }
+
+  private async generateWith(options: GenerateOptions, prompt: () => string): Promise<never> {
+    this.randomness.turnOff("generate");
+    // The type follows from the schema, which has been checked.
+    return (await this.models.generate(options, prompt)) as never;
+  }
+
+  async embed(text: string): Promise<Float32Array> {
+    this.callEffects("embed");
+    return this.models.embed(text);
+  }
+
+  private forJudge(options: GenerateOptions): GenerateOptions {
+    const { joins } = this.dispatch;
+    const { schema } = options;
+    if (joins?.aggregate !== "judge" || schema === undefined || !isSchema(schema)) return options;
+    return { ...options, schema: choiceSchema(schema, joins.agents, () => this.answers()) };
+  }
+
+  model(model?: AnyModel): LanguageModelV4 {
+    return this.models.recorded(model);
+  }
+
+  tools<T extends ToolGroup>(tools: T): T {
+    return this.models.tools(tools);
+  }
+
+  async mcp(server: McpServer): Promise<ServerTools> {
+    this.randomness.turnOff("mcp");
+    return (await this.models.mcp(server)) as ServerTools;
+  }
+
+  emit(delta: string): void {
+    if (this.abortReason !== undefined || holdsText(this.definition, this.dispatch)) return;
+    const text = this.emitted.take(delta, () => this.log);
+    if (text !== "") this.surroundings.emit(this.dispatch.fence, text);
+  }
+
+  /** @param handsOff what the step has returned */
+  warnOfTraps(handsOff: boolean): void {
+    const { warned } = this.surroundings;
+    const askedModel = this.modelsMade?.hasAsked === true && this.loop === undefined && this.dispatch.scored === undefined;
+    for (const warning of this.traps.warnings(this.dispatch, { askedModel, handsOff })) {
+      if (warned.size < warned.add(`${this.agent} ${warning}`).size) this.log.warn(warning);
+    }
+  }
+
+  handoff(options: HandoffOptions): HandoffResult {
+    this.traps.madeHandoff();
+    this.checkNames("handoff", options);
+    return handoffResult(options);
+  }
+
+  finish(options: ResultOptions = {}): FinishResult {
+    this.checkNames("finish", options);
+    return finishResult(options);
+  }
+
+  async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
+    // The type follows from the schema, which has been checked.
+    return (await callAgent(callee, options, this.callPorts("call"))) as never;
+  }
+
+  async fanOut(calls: readonly FanOutCall[], options: FanOutOptions & Typed<unknown> = {}): Promise<never> {
+    // The type follows from the options.
+    return (await fanOut(calls, options, this.callPorts("fanOut"))) as never;
+  }
+
+  private callPorts(what: string): CallPorts {
+    return {
+      journal: this.callEffects(what),
+      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),
+      signal: () => this.signal,
+      pauseClock: () => this.models.clock.pause(),
+    };
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with the results it already has.
+ */
+import { type FactsDelta, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
+import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
+import type { Called, Callee, CallOptions, FanOutCall, FanOutOptions, FanOutResult, Typed } from "../authoring/turn.ts";
+import { wholeCharacters } from "../core/index.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { invalid, millisecondsOf } from "./arguments.ts";
+import { type CallPorts, RemoteCall } from "./remote-call.ts";
+import { notCalled } from "./tool-question.ts";
+import { readAnswer } from "./typed-answer.ts";
+
+const AT_ONCE_DEFAULT = 16;
+/** How much of an unusable answer its error quotes. */
+const SAID_LENGTH_MAX = 500;
+
+type AnyCall = CallOptions & Typed<unknown>;
+
+/** @param caller name of the function that the step called, for error messages */
+export async function callAgent(callee: Callee, options: AnyCall, ports: CallPorts, caller = "turn.call"): Promise<Called<unknown>> {
+  const { schema } = options;
+  if (schema !== undefined && !isSchema(schema)) throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
+  const input = typeof options.input === "string" ? wholeCharacters(options.input) : (JSON.stringify(options.input) ?? "");
+  if (input === "") throw invalid(caller, "`input` is missing");
+  checkSize(typeof callee === "string" ? `"${callee}"` : "an agent", input, options.facts);
+  const deadlineMs = options.deadline === undefined ? undefined : millisecondsOf(caller, "`deadline`", options.deadline);
+  const address = addressOf(callee, options, caller);
+  const { id, headers = {} } = options;
+  const called =
+    address === undefined
+      ? ((await ports.journal.run(callInTeam(callee, input, options, deadlineMs), notCalled)) as Called)
+      : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
+  return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
+}
+
+/** Undefined for an agent of the team. */
+function addressOf(callee: Callee, { facts, budgetUsd }: CallOptions, caller: string): URL | undefined {
+  if (typeof callee !== "string" || !/^https?:/i.test(callee)) return undefined;
+  const address = URL.parse(callee);
+  if (address === null) throw invalid(caller, "the agent's address is no valid URL");
+  if (address.username + address.password !== "") throw invalid(caller, "the address is recorded, so pass its password in `headers`");
+  if (facts !== undefined || budgetUsd !== undefined) throw invalid(caller, "an agent elsewhere can't get `facts` or `budgetUsd`");
+  return address;
+}
+
+function callInTeam(callee: Callee, input: string, options: CallOptions, deadlineMs: number | undefined): EffectCall {
+  const { id } = options;
+  const to = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
+  const order = {
+    ...to,
+    input,
+    facts: (options.facts ?? {}) as FactsDelta,
+    ...(deadlineMs === undefined ? {} : { deadlineMs }),
+    ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
+  };
+  return {
+    kind: "agent",
+    name: "call",
+    input: { ...to, input, ...(options.facts === undefined ? {} : { facts: options.facts as Json }) },
+    words: input,
+    onDoubt: "sameKey",
+    order,
+    ...(id === undefined ? {} : { id }),
+  };
+}
+
+/** The called agent is not asked again: it may have done something that must not happen twice. */
+async function outputOf({ agent, task, output }: Called, schema: NonNullable<AnyCall["schema"]>): Promise<unknown> {
+  const read = await readAnswer(output, schema);
+  // A schema for texts.
+  const checked = "value" in read ? read : await checkBySchema(output, schema);
+  if ("value" in checked) return checked.value;
+  const message = `the answer of agent "${agent}" (task ${task}) does not fit the schema: ${"problem" in read ? read.problem : checked.problem}`;
+  throw new TriadError("TRIAD_OUTPUT_INVALID", message, { agent, task, output: output.slice(0, SAID_LENGTH_MAX) });
+}
+
+function checkSize(callee: string, input: string, facts: CallOptions["facts"]): void {
+  const bytes = utf8Length(input) + (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
+  const bytesMax = limits.INLINE_BODY_BYTES_MAX;
+  if (bytes <= bytesMax) return;
+  const message = `input and facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. Pass a reference to a longer text`;
+  throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
+}
+
+/** Starts the calls in order, `atOnce` at a time. Results are in the order of the list. */
+export async function fanOut(
+  calls: readonly FanOutCall[],
+  options: FanOutOptions & Typed<unknown>,
+  ports: CallPorts,
+): Promise<FanOutResult<unknown>[]> {
+  const { atOnce = AT_ONCE_DEFAULT, onError = "throw", schema } = options;
+  if (!Array.isArray(calls)) throw invalid("turn.fanOut", "pass a list of calls");
+  if (calls.length > limits.EFFECTS_MAX)
+    throw invalid("turn.fanOut", `at most ${limits.EFFECTS_MAX} calls are allowed, not ${calls.length}`);
+  if (!Number.isSafeInteger(atOnce) || atOnce < 1) throw invalid("turn.fanOut", "`atOnce` must be a whole number of at least 1");
+  const results: FanOutResult<unknown>[] = [];
+  let next = 0;
+  let hasFailed = false;
+  const work = async (): Promise<void> => {
+    while (next < calls.length && !hasFailed) {
+      const at = next++;
+      const { to, requires = {}, ...rest } = calls[at] as FanOutCall;
+      try {
+        results[at] = await callAgent(to ?? { requires }, schema === undefined ? rest : { ...rest, schema }, ports, "turn.fanOut");
+      } catch (error) {
+        hasFailed ||= onError === "throw" || !(error instanceof TriadError) || error.code === "TRIAD_STEP_INVALID";
+        if (hasFailed) throw error;
+        const { code, message } = error as TriadError;
+        results[at] = { error: { code, message } };
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(atOnce, calls.length) }, work));
+  return results;
+}

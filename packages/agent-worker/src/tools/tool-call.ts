@@ -1,0 +1,165 @@
+/**
+ * Calls a tool for a step. Each call is an effect. If the tool needs approval, a person is asked first.
+ *
+ * Errors of the journal are not errors of the tool: they end the step and are not reported to the model.
+ */
+import { isErrorCode, type Json, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
+import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
+import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { approved, type WantedCall } from "./approval.ts";
+import { type LinePorts, placeFor } from "./call-limits.ts";
+import type { CallFacts, ToolFacts } from "./tool-facts.ts";
+import { notCalled, questionIn, untilAsked } from "./tool-question.ts";
+
+export interface ToolPorts extends LinePorts {
+  readonly effects: StepJournal;
+  readonly toolFacts: ToolFacts;
+  readonly stepTurn: Turn;
+  warn(message: string): void;
+}
+
+export interface ToolUse extends WantedCall {
+  /** Options that the AI SDK passes to the tool with its input. */
+  readonly options?: Partial<ToolCallOptions>;
+  readonly onDoubt?: OnDoubt | undefined;
+}
+
+/** Returns the tool's result, recorded or new. @throws ToolRefused, what the tool threw, and the journal's own errors */
+export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+  const { name, tool } = wanted;
+  const { execute } = tool;
+  if (execute === undefined) throw new TriadError("TRIAD_STEP_INVALID", `the tool "${name}" has no \`execute\`, so it can't be called`);
+  const ofEffects = (["undo", "limits"] as const).find((field) => tool[field] !== undefined);
+  if (ofEffects !== undefined && tool.effect === false)
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `the tool "${name}" has \`${ofEffects}\`, but with \`effect: false\` its calls are not recorded; remove one of them`,
+    );
+  // Taken now, so that the tool gets the same facts after an approval.
+  const facts = ports.toolFacts.next();
+  const use = (await needsApproval(wanted, ports)) ? await approved(wanted, ports.effects) : wanted;
+  const { input, options = {}, toolCallId } = use;
+  const call = async (key: string): Promise<unknown> => {
+    const abortSignal = options.abortSignal ?? ports.signal();
+    const { stepTurn: turn } = ports;
+    const given = { messages: [], context: {}, ...options, abortSignal, key, toolCallId, user: turn.user };
+    // Not enumerable, so that a tool can still log or copy its options.
+    Object.defineProperties(given, { facts: { get: facts.begin() }, turn: { value: turn } });
+    const run = (): Promise<unknown> => lastOf(execute(input as never, given));
+    const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
+    if (isResult(result)) ports.warn(DROPPED_RESULT);
+    return result;
+  };
+  if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
+  const result = await call("");
+  facts.keep(facts.changes() ?? {});
+  return result;
+}
+
+async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
+  const { name, tool, input, known = input, onDoubt, toolCallId } = use;
+  // Provider tools of the AI SDK have an `id` with another meaning.
+  const ownId = tool.type === "provider" ? undefined : tool.id;
+  const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
+  const given: unknown[] = [];
+  const policy = tool.onDoubt ?? onDoubt ?? "sameKey";
+  const place = placeOf(use, ports);
+  for (let firstKey: string | undefined; ; ) {
+    const effect = {
+      kind: "tool" as const,
+      name: `${TOOL_PREFIX}${name}`,
+      input: given.length === 0 ? known : { input: known, answers: given },
+      onDoubt: policy,
+      toolCall: toolCallId,
+      certain: tool.certain,
+      readOnly: tool.readOnly,
+      undo: undoOf(tool),
+      facts,
+      place,
+      ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
+    };
+    const returned = await ports.effects.run(effect, (key) => untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call));
+    const asked = questionIn(returned);
+    if (asked === undefined) return returned;
+    firstKey = asked.key;
+    given.push(await ports.effects.run(asked.question, notCalled));
+  }
+}
+
+function placeOf({ name, tool: { limits: given }, input }: ToolUse, ports: ToolPorts): EffectCall["place"] {
+  if (given === undefined) return undefined;
+  const { facts, user } = ports.stepTurn;
+  return placeFor(
+    name,
+    typeof given?.key === "function" ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" } : given,
+    ports,
+  );
+}
+
+/** A call that only asked a person has done nothing. */
+function undoOf({ undo }: Tool): EffectCall["undo"] {
+  return undo && ((result, key) => (questionIn(result) === undefined ? undo(result, key) : undefined));
+}
+
+/** A `needsApproval` function may depend on things that change. So its result is recorded and holds for every start. */
+async function needsApproval({ name, tool, input, known = input, toolCallId, options, id }: ToolUse, ports: ToolPorts): Promise<boolean> {
+  const { needsApproval: wanted } = tool;
+  if (typeof wanted !== "function") return wanted === true;
+  const effect = {
+    kind: "note",
+    name: "needsApproval",
+    input: { tool: name, input: known },
+    onDoubt: "sameKey",
+    ...(id === undefined ? {} : { id }),
+  } as const;
+  const { facts, user } = ports.stepTurn;
+  const given = { messages: [], context: {}, ...options, toolCallId, facts, user } as never;
+  return (await ports.effects.run(effect, async () => (await wanted(input as never, given)) === true)) === true;
+}
+
+/** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */
+const OF_THE_STEP: ReadonlySet<string> = new Set([
+  "TRIAD_STEP_INVALID",
+  "TRIAD_CANCELLED",
+  "TRIAD_STEP_TIMEOUT",
+  "TRIAD_DEADLINE",
+  "TRIAD_NOT_AVAILABLE",
+  "TRIAD_BODY_UNAVAILABLE",
+  "TRIAD_EFFECT_MISMATCH",
+  "TRIAD_EFFECTS_TOO_MANY",
+  "TRIAD_EFFECTS_TOO_LARGE",
+]);
+
+/** Whether the error must end the step, whatever the tool's `onError` says. */
+export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
+  if (effects.broken !== undefined) return true;
+  return typeof error === "object" && error !== null && "code" in error && isErrorCode(error.code) && OF_THE_STEP.has(error.code);
+}
+
+/** The value as JSON, for the model. Big integers become texts, sets become lists, and maps become objects, or lists of pairs if a key is not a text. */
+export function asJson(value: unknown): Json {
+  return JSON.parse(JSON.stringify(value, (_name, item: unknown) => plainOf(item)) ?? "null") as Json;
+}
+
+function plainOf(item: unknown): unknown {
+  if (typeof item === "bigint") return String(item);
+  if (item instanceof Set) return [...item];
+  if (!(item instanceof Map)) return item;
+  const pairs = [...item];
+  return pairs.every(([key]) => typeof key === "string") ? Object.fromEntries(pairs) : pairs;
+}
+
+/** Tools of the AI SDK may yield preliminary results. The last one counts. */
+async function lastOf(result: unknown): Promise<unknown> {
+  if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result)) return result;
+  let last: unknown;
+  for await (const one of result as AsyncIterable<unknown>) last = one;
+  return last;
+}
+
+export function checkToolName(name: string): void {
+  const most = limits.NAME_LENGTH_MAX - TOOL_PREFIX.length;
+  if (name.length > most)
+    throw new TriadError("TRIAD_STEP_INVALID", `a tool's name can have at most ${most} characters: "${name.slice(0, 80)}"`);
+}
