@@ -88,7 +88,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} tasks wait for a worker"
-          description: Start more workers, or more threads.
+          description: Start more workers, or more threads. If TriadLeaderBehind fires too, the leader holds these tasks back, and workers don't help.
       - alert: TriadTasksWaitForPeople
         expr: max by (cluster) (triad_tasks_waiting{job="triad-coordinator",for="person"}) > 0
         for: 10m

@@ -62,7 +62,8 @@ describe("rounds and refusals", () => {
       if (event.event === "delta") seen += event.data.text;
       if (seen === "Once upon a time") break;
     }
-    const { conversation } = await house.owner.cancel(told.id);
+    await house.owner.cancel(told.id);
+    const { conversation } = await house.owner.task(told.id);
     const { output } = await (await house.owner.submit({ input: "repeat", conversation })).ended();
     expect(JSON.parse(output ?? "")).toEqual([{ type: "text", text: seen }]);
   });
@@ -96,7 +97,7 @@ describe("rounds and refusals", () => {
     const { page, mistakes } = one;
     await page.getByLabel("Token").fill(TOKEN);
     await page.keyboard.press("Enter");
-    expect(await page.locator(".event.is-round").textContent()).toMatch(/Looking\..*called findTripnameAdareturned/);
+    expect(await page.locator(".event.is-round").first().textContent()).toMatch(/Looking\..*called findTripnameAdareturned/);
     await page.getByText("A guardrail refused the message.").waitFor();
     await page.getByText(/spare in place of .*busy/).waitFor();
     expect(await page.locator("main").textContent()).toMatch(/You are typist\..*Finds a trip\.|Finds a trip\..*You are typist\./s);

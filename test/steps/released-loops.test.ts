@@ -4,11 +4,13 @@ import { pathToFileURL } from "node:url";
 import { ModelServer } from "@triad/testkit";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import * as today from "../../packages/agent-worker/src/index.ts";
-import type { StepOutcome } from "../../packages/agent-worker/src/ports.ts";
+import type { Model, ModelRequest } from "../../packages/agent-worker/src/model.ts";
+import type { SdkPorts, StepOutcome } from "../../packages/agent-worker/src/ports.ts";
 import type { StepRunner } from "../../packages/agent-worker/src/steps/step-runner.ts";
 import { startStep } from "../../packages/agent-worker/src/testing/step-start.ts";
 import * as testing from "../../packages/agent-worker/src/testing.ts";
 import { ManualClock } from "../../packages/agent-worker/test/support/manual-clock.ts";
+import { answerOf } from "../../packages/agent-worker/test/support/models.ts";
 import { FORMS, fileOf, type Loop, roundIn, stepOf, ToolLoop } from "../../packages/agent-worker/test/support/tool-loop.ts";
 import { Installation } from "../integration/support/installation.ts";
 
@@ -16,6 +18,14 @@ const installation = new Installation("833c77cc");
 const released = <T>(file: string): Promise<T> => import(pathToFileURL(join(installation.folder, "packages/agent-worker/src", file)).href);
 const old = await released<typeof today>("index.ts");
 const { StepRunner: OldRunner } = await released<{ StepRunner: typeof StepRunner }>("services/steps/step-runner.ts");
+
+const { LAZY_SDK: OLD_SDK } = await released<{ LAZY_SDK: SdkPorts }>("adapters/lazy-sdk.ts");
+
+/** That release asks a model through a method of its own. */
+const oldPort = (model: Model): object => ({
+  label: model.label,
+  generate: (request: ModelRequest, signal: AbortSignal) => answerOf(model, request, signal),
+});
 
 afterAll(() => {
   vi.unstubAllEnvs();
@@ -33,7 +43,8 @@ function start(loop: ToolLoop, worker: Worker): Promise<StepOutcome> {
   const startOld: typeof startStep = (_team, dispatch, given) => {
     const { promise, resolve } = Promise.withResolvers<StepOutcome>();
     const agent = { name: "a", prompt: { template: loop.template, version: 1 }, model: "fake:m", contextTokens: CONTEXT, step: loop.step };
-    const surroundings = { nowMs: () => 0, emit: () => undefined, modelCalled: () => undefined, ...given };
+    const model = async (...of: Parameters<typeof given.model>): Promise<never> => oldPort(await given.model(...of)) as never;
+    const surroundings = { nowMs: () => 0, emit: () => undefined, modelCalled: () => undefined, ...given, sdk: OLD_SDK, model };
     const events = { started: () => undefined, ended: (_: number, outcome: StepOutcome) => resolve(outcome) };
     new OldRunner(old.defineTeam({ name: "t", agents: [old.defineAgent(agent)] }), new ManualClock(), surroundings, events).run(dispatch);
     return { outcome: promise, abort: () => undefined, leave: () => undefined };

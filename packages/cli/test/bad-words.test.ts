@@ -68,6 +68,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--expires": TIMES,
   "--fact": ["", "tier", "=1"],
   "--file": ["", "missing.png", "."],
+  "--files": PATHS,
   "--file-mib": NUMBERS,
   "--find": "any",
   "--from": "any",
@@ -275,7 +276,8 @@ const table = Object.entries(settings).flatMap(([name, value]) =>
 
 describe("environment variables and fields of triad.config.ts", () => {
   /** A switch takes no value as a flag. As a variable it accepts only two, so these are invalid. */
-  const wordsOf = ({ flag }: Setting<unknown, unknown>): readonly string[] => (BAD[flag] as readonly string[] | undefined) ?? ["yes", "2"];
+  const wordsOf = ({ flag }: Setting<unknown, unknown>): readonly string[] =>
+    flag === settings.diskReserveBytes.flag ? NUMBERS : ((BAD[flag] as readonly string[] | undefined) ?? ["yes", "2"]);
 
   it.each(table)("refuse every invalid value of %s", (_name, setting) => {
     for (const word of wordsOf(setting).filter((one) => one !== "")) {

@@ -16,7 +16,7 @@ await using cluster = await TestCluster.start({ team: here("team.ts"), coordinat
 const triad = async (...args: string[]): Promise<string> => {
   const { code, stdout, stderr } = await runCli([...args, "--url", cluster.info.http[0] ?? ""], {
     cwd: import.meta.dirname,
-    env: process.env,
+    env: process.env as Record<string, string>,
     timeoutMs: 120_000,
   });
   if (code !== 0) throw new Error(stderr);
