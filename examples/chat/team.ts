@@ -19,5 +19,6 @@ const chooseOrder = defineTool({
 export default defineTeam({
   name: "shop",
   model: process.env["CHAT_MODEL"] ?? simulatedModel,
+  repeatsMax: 5,
   agents: [defineAgent({ name: "assistant", instructions: "You help the customers of a shop.", tools: { chooseOrder, refund } })],
 });

@@ -2,7 +2,7 @@
 
 import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import { type Json, TriadError } from "@triad/protocol";
-import type { ModelSettings } from "./authoring/instructed-agent.ts";
+import type { ModelSettings, ToolChoice } from "./authoring/instructed-agent.ts";
 import type { TokenCounts } from "./authoring/price.ts";
 
 /** A tool that the model may ask for. Whoever asked the model calls it. */
@@ -23,6 +23,8 @@ export interface ToolCall {
   readonly sent?: Json;
   /** Why the call can't be made: no such tool, or invalid input. */
   readonly problem?: string;
+  /** The call was cut off, or its tool was not offered. Even a hand-off does not count then. */
+  readonly isVoid?: true;
 }
 
 /** An earlier round: what the model said, which tools it asked for, and their results in the same order. */
@@ -52,6 +54,8 @@ export interface ModelRequest extends ModelSettings {
   readonly isAskedAgain?: boolean;
   /** The model must answer now, without calling tools. */
   readonly toolsOver?: boolean;
+  /** As in the AI SDK. `toolsOver` wins. */
+  readonly toolChoice?: ToolChoice;
   /** Schema of the answer: a zod schema or another Standard Schema. The system prompt describes it in words as well. */
   readonly schema?: unknown;
   /** The conversation in the AI SDK's format, instead of a prompt. `prompt` is then its last text. */
@@ -104,6 +108,8 @@ export interface Asked {
   readonly isBuilt?: true;
   /** Gets the text of the answer while it arrives. */
   readonly onText?: ((piece: string) => void) | undefined;
+  /** Called with each piece of a stream that the model has written: text, a thought, or a part of a call. */
+  readonly onPiece?: (() => void) | undefined;
 }
 
 /** `asked` is absent if an author's code calls the model through the AI SDK. Providers pass over it. */

@@ -159,6 +159,8 @@ export interface ModelCall {
   readonly costUsd: number;
   readonly seconds: number;
   readonly ok: boolean;
+  /** The whole request was refused, and this one has less. */
+  readonly isReduced?: true;
 }
 
 /** How a model call ended, for the model's limits. */

@@ -80,11 +80,7 @@ describe("defineTeam", () => {
     ["a skill that is listed twice", team({ skills: ["hotels", "hotels"] }), '"hotels" is listed twice'],
     ["a misspelt field", team({ agents: [{ ...agent(), capabilites: {} } as AgentConfig] }), "capabilites"],
     ["no agents", team({ agents: [] }), "agents"],
-    [
-      "no step",
-      team({ agents: [{ ...agent(), step: undefined as never }] }),
-      "is missing; an agent needs `instructions`, or `prompt` and `step`",
-    ],
+    ["no step", team({ agents: [{ ...agent(), step: undefined as never }] }), "is missing; an agent needs `instructions` or a `step`"],
     ["no team but a number", 7, "team"],
     ["undefined instead of a team", undefined, "team"],
     ["a negative alpha", team({ negotiation: { alpha: -1 } }), "negotiation.alpha"],

@@ -110,6 +110,8 @@ export interface AnswerOptions {
   readonly n?: number;
   readonly member?: number;
   readonly by?: string;
+  /** Replaces the `runtimeContext` of the task. */
+  readonly runtimeContext?: Readonly<Record<string, unknown>>;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The check of a user's message by the team's guardrails. It runs before the message enters its conversation. From feature level 4. */
 import { z } from "zod";
-import { FILES_MAX, OBSERVATIONS_MAX } from "./limits.ts";
-import { factsDeltaSchema, list, type Shape, whole } from "./schema-parts.ts";
+import { FILES_MAX, INLINE_BODY_BYTES_MAX, OBSERVATIONS_MAX } from "./limits.ts";
+import { factsDeltaSchema, list, optional, type Shape, text, whole } from "./schema-parts.ts";
 import { observationSchema } from "./task.ts";
 
 /** The check has attempts and effects like a step, under this number. It is never committed as one. */
@@ -15,6 +15,13 @@ export const earlierMessagesSchema = list(earlierMessage, OBSERVATIONS_MAX);
 
 /** Places in the request's `observations`. */
 export const droppedSchema = list(whole.max(OBSERVATIONS_MAX), OBSERVATIONS_MAX);
+
+/** Without `observation`, it is the task's own message. */
+export const rewrittenSchema = list(
+  z.object({ observation: optional(whole.max(OBSERVATIONS_MAX)), text: text(INLINE_BODY_BYTES_MAX) }),
+  OBSERVATIONS_MAX + 1,
+);
+export type Rewritten = readonly { readonly observation?: number; readonly text: string }[];
 
 export const checkSchema = z.object({
   openedAt: whole,

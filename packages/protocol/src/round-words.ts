@@ -1,6 +1,6 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "./api-types.ts";
-import { messagesOf, partsIn, textIn } from "./conversation/index.ts";
+import { type MessagePart, messagesOf, partsIn, textIn } from "./conversation/index.ts";
 import { textOf } from "./effect-kinds.ts";
 import type { Json } from "./json.ts";
 
@@ -19,6 +19,8 @@ export interface RoundWords {
   readonly calls: readonly CallWords[];
   /** Why the model had to answer again. */
   readonly reply: string | undefined;
+  /** What Triad did about a refused request, about rounds that repeat, and about a message that a guardrail has rewritten. */
+  readonly remarks?: readonly string[];
 }
 
 /** @param json the text of a `round` event, or its beginning */
@@ -32,15 +34,34 @@ export function roundWords(json: string): RoundWords {
     return { tool: toolName, input: used, result: result === undefined ? "" : textOf(result), hasFailed };
   });
   const [summary] = partsIn(messages, "summary");
-  return { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls, reply: partsIn(messages, "again")[0]?.text };
+  const remarks = messages.flatMap(({ parts }) => parts.flatMap(remarkOn));
+  const said = { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls };
+  return { ...said, reply: partsIn(messages, "again")[0]?.text, ...(remarks.length === 0 ? {} : { remarks }) };
+}
+
+const LEFT_OUT = { files: "the files of ", contents: "all but the calls of ", all: "" };
+
+/** Such as "Left out: the files of event 4. The reason: …". */
+export function leftOutWords({ events = [], tokens, why = "" }: Partial<Extract<MessagePart, { type: "left-out" }>>): string {
+  const lists = events.map(({ from, to, what }) => LEFT_OUT[what] + (from === to ? `event ${to}` : `events ${from} to ${to}`));
+  const limit = tokens === undefined ? "" : `Requests now have at most ${tokens} tokens. `;
+  return `${lists.length === 0 ? "" : `Left out: ${lists.join("; ")}. `}${limit}The reason: ${why}`;
+}
+
+function remarkOn(part: MessagePart): readonly string[] {
+  if (part.type === "left-out") return part.why === undefined ? [] : [leftOutWords(part)];
+  if (part.type === "checked") return part.text === undefined ? [] : [`A guardrail rewrote the message: ${part.text}`];
+  return part.type === "repeated" && part.text !== undefined ? [`The model was told: ${part.text}`] : [];
 }
 
 /** Such as `One moment. find({"id":7}) → LH 400`. */
-export function roundLine({ text, calls, reply }: RoundWords): string {
+export function roundLine({ text, calls, reply, remarks = [] }: RoundWords): string {
   const called = calls.map(
     ({ tool, input, result, hasFailed }) => `${tool}(${JSON.stringify(input)}) ${hasFailed ? "failed:" : "→"} ${result}`,
   );
-  return [text, called.join("; "), reply === undefined ? "" : `(was told: ${reply})`].filter((one) => one !== "").join(" ");
+  return [text, called.join("; "), reply === undefined ? "" : `(was told: ${reply})`, ...remarks.map((one) => `(${one})`)]
+    .filter((one) => one !== "")
+    .join(" ");
 }
 
 /** Such as "3", or "3–12" for joined rounds. */

@@ -13,6 +13,9 @@ export interface ToolContext extends ToolCallOptions {
   readonly turn: Turn;
 }
 
+/** Apart from {@link ToolContext}, because tests make one of those themselves. */
+interface Secrets extends Pick<Turn, "runtimeContext"> {}
+
 interface ToolFields<T, R> extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"> {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
@@ -22,12 +25,12 @@ interface ToolFields<T, R> extends Omit<Tool, "execute" | "inputSchema" | "needs
   readonly id?: string | ((input: T) => string);
   readonly limits?: CallLimits<string | ((input: T, call: Situation) => string)>;
   /** See {@link Tool.undo}. */
-  readonly undo?: (result: Awaited<R>, key: string) => unknown;
+  readonly undo?: (result: Awaited<R>, key: string, ...call: Secrets[]) => unknown;
 }
 
 interface WrittenTool<T, R> extends ToolFields<T, R> {
   /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
-  execute(input: T, call: ToolContext): R;
+  execute(input: T, call: ToolContext & Secrets): R;
 }
 
 export interface ToolConfig<T, R = unknown> extends ToolFields<T, R> {

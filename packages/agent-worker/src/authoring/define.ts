@@ -19,13 +19,21 @@ import { parseTemplate, type Template } from "../core/index.ts";
 import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
 import { guarded } from "./guardrails.ts";
 import type { AgentTools, Models } from "./instructed-agent.ts";
-import { AGENT_FIELDS, aFunction, defined, instructedProblems, TEAM_FIELDS, withDefaults } from "./instructed-fields.ts";
+import { AGENT_FIELDS, aFunction, defined, inFullForm, instructedProblems, TEAM_FIELDS, withDefaults } from "./instructed-fields.ts";
 import { modelLimits, modelSchema, models, price, usd } from "./model-fields.ts";
 import { labelOf } from "./model-label.ts";
 import { FREE } from "./price.ts";
 import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
-import type { AgentConfig, AnyTeamConfig, DefinedAgent, InstructedAgentConfig, WrappedTeamConfig } from "./team-config.ts";
+import type {
+  AgentConfig,
+  AnyTeamConfig,
+  DefinedAgent,
+  HandingAgentConfig,
+  InstructedAgentConfig,
+  RewritingTeamConfig,
+  WrappedTeamConfig,
+} from "./team-config.ts";
 import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
 import { unusedVariants, variantLimitsSchema, variantsSchema, withVariants } from "./variant-fields.ts";
 
@@ -40,9 +48,14 @@ export function isTeam(value: unknown): value is TeamDefinition {
 }
 
 /** Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other agents. */
+export function defineAgent(config: HandingAgentConfig): InstructedAgentConfig;
+export function defineAgent<M extends Models = string>(
+  config: Omit<AgentConfig<M>, "prompt"> & { readonly prompt?: never; readonly instructions?: never },
+): DefinedAgent<M>;
 export function defineAgent(config: InstructedAgentConfig): InstructedAgentConfig;
 export function defineAgent<M extends Models = string>(config: AgentConfig<M>): DefinedAgent<M>;
-export function defineAgent(config: AgentConfig<Models> | InstructedAgentConfig): unknown {
+export function defineAgent(given: object): unknown {
+  const config = inFullForm(given as Readonly<Record<string, unknown>>);
   const { prompt } = config as Partial<AgentConfig>;
   const isNumbered = typeof prompt !== "object" || prompt === null || prompt.version !== undefined;
   return isNumbered ? config : { ...config, prompt: { ...prompt, version: 0 } };
@@ -61,7 +74,7 @@ const tools = z.record(
 const orInstructions =
   (what: string) =>
   ({ input }: { readonly input: unknown }) =>
-    input === undefined ? "is missing; an agent needs `instructions`, or `prompt` and `step`" : what;
+    input === undefined ? "is missing; an agent needs `instructions` or a `step`" : what;
 
 const agentSchema = z.strictObject({
   ...AGENT_FIELDS,
@@ -165,8 +178,9 @@ type ParsedTeam = z.infer<typeof teamSchema>;
  * @throws TriadError TRIAD_TEAM_INVALID with every problem, or TRIAD_TEMPLATE_INVALID if a single template is the only one
  */
 export function defineTeam(config: AnyTeamConfig): TeamDefinition;
+export function defineTeam(config: RewritingTeamConfig): TeamDefinition;
 export function defineTeam(config: WrappedTeamConfig): TeamDefinition;
-export function defineTeam(config: AnyTeamConfig): TeamDefinition {
+export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
   const parsed = teamSchema.safeParse(withDefaults(config));
   if (!parsed.success) {
     const label = typeof config === "object" && config !== null && typeof config.name === "string" ? `"${config.name.slice(0, 64)}"` : "?";
@@ -195,7 +209,7 @@ export function defineTeam(config: AnyTeamConfig): TeamDefinition {
     const { embedding } = team;
     const more = { ...(viewAsked === undefined ? {} : { viewAsked }), ...(embedding === undefined ? {} : { embedding }) };
     const template = templates.get(agent.name);
-    const asWritten = { ...defined(agent, team), ...more, template: template ?? parseTemplate(""), step: guarded(agent.step, team) };
+    const asWritten = { ...defined(agent, team), ...more, template: template ?? parseTemplate(""), step: guarded(agent.step, team, agent) };
     if ("routing" in agent) return Object.freeze(asWritten);
     // A template's mistake is reported once, not for each variant too.
     const varied = withVariants(asWritten, variants, team);
@@ -217,7 +231,7 @@ export function defineTeam(config: AnyTeamConfig): TeamDefinition {
     ...(team.description === undefined ? {} : { description: team.description }),
     ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
-    ...((team.guardrails?.length ?? 0) > 0 ? { checksMessages: true as const } : {}),
+    ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0) ? { checksMessages: true as const } : {}),
     [TEAM]: true,
   });
 }
@@ -285,7 +299,7 @@ function messageOf(issue: z.core.$ZodIssue): string {
 }
 
 /** The path of an issue for people: with the agent's name in place of its index. */
-function placeOf(path: readonly PropertyKey[], config: AnyTeamConfig): string {
+function placeOf(path: readonly PropertyKey[], config: RewritingTeamConfig): string {
   if (path.length === 0) return "team";
   const [first, index, ...rest] = path;
   if (first !== "agents" || typeof index !== "number") return path.map(String).join(".");

@@ -3,65 +3,127 @@
  * step, so their calls are recorded like any other. If one throws, the attempt fails, and nothing passes.
  */
 import { type MessageCheck, TriadError } from "@triad/protocol";
-import type { Guardrail, OutputGuardrail } from "./instructed-agent.ts";
+import type { Rewrite, Rewriting, RewritingOutput } from "./instructed-agent.ts";
 import type { LoopTurn } from "./loop-turn.ts";
 import { finishResult, isResult, withExtras } from "./results/step-result.ts";
 import type { StepResult, Turn } from "./turn.ts";
 
 type Step = (turn: Turn) => StepResult | Promise<StepResult>;
 
-interface Guardrails {
-  readonly guardrails?: readonly Guardrail[];
-  readonly outputGuardrails?: readonly OutputGuardrail[];
+export interface Guardrails {
+  readonly guardrails?: readonly Rewriting[];
+  readonly outputGuardrails?: readonly RewritingOutput[];
 }
 
-export function guarded(step: Step, { guardrails = [], outputGuardrails = [] }: Guardrails): Step {
+/** The text that the user gets instead, or the text that goes on in place of the checked one. Undefined if that passes as it is. */
+export type Verdict = string | Rewrite | undefined;
+
+/** @param own those of the agent. If the message was checked for another one, loop/own-check.ts runs them */
+export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
+  const { guardrails = [] } = team;
+  const outputGuardrails = [...(own.outputGuardrails ?? []), ...(team.outputGuardrails ?? [])];
   const guardedStep = async (turn: LoopTurn): Promise<StepResult> => {
     // Below feature level 4, and in `runStep`, no check comes before the first step.
     const isDue = turn.step === 1 && turn.admission.checked !== true;
-    const refusal = await firstRefusal(isDue ? guardrails : [], (check) => check(turn.forGuardrails()));
+    const verdict = await verdictOf(isDue ? guardrails : [], turn.input, (check, input) =>
+      check(turn.forGuardrails({ input, files: turn.files })),
+    );
+    const refusal = refusalOnly(verdict, "`runStep`, or a cluster below feature level 4,");
     if (refusal !== undefined) return refusedMessage(refusal);
     const result = await step(turn);
     // The answers that a judge chooses from have been checked.
     if (!isResult(result) || result.kind !== "finish" || turn.isJudge) return result;
-    const instead = await firstRefusal(outputGuardrails, (check) => check(turn.forGuardrails(), result.output));
-    return instead === undefined ? result : withExtras(finishResult({ output: instead, facts: result.facts }), { refusal: "output" });
+    const instead = await verdictOf(outputGuardrails, result.output, (check, answer) => check(turn.forGuardrails(), answer));
+    if (instead === undefined) return result;
+    // The round of the answer goes too, because it has the original.
+    if (typeof instead === "object") return finishResult({ output: instead.text, facts: result.facts });
+    return withExtras(finishResult({ output: instead, facts: result.facts }), { refusal: "output" });
   };
   return (given) => {
     const turn = given as LoopTurn;
     // A version without guardrails may get a check too, while another version has some.
     const { check } = turn.admission;
-    if (check !== undefined) return checkMessages(turn, check, guardrails);
+    if (check !== undefined) return checkMessages(turn, check, [...guardrails, ...(own.guardrails ?? [])]);
     return turn.isCalled || guardrails.length + outputGuardrails.length === 0 ? step(turn) : guardedStep(turn);
   };
 }
 
-const refusedMessage = (output: string): StepResult => withExtras(finishResult({ output }), { refusal: "input" });
+export const refusedMessage = (output: string): StepResult => withExtras(finishResult({ output }), { refusal: "input" });
+
+/** For a place where the original would reach a model. @throws TriadError TRIAD_STEP_INVALID */
+export function refusalOnly(verdict: Verdict, place: string): string | undefined {
+  if (typeof verdict !== "object") return verdict;
+  throw new TriadError("TRIAD_STEP_INVALID", `a guardrail has rewritten the message, but ${place} can only refuse it`);
+}
 
 /** A refused message of the history is only dropped. Otherwise a chat that has one could never go on. */
 async function checkMessages(
   turn: LoopTurn,
   { history, observations }: MessageCheck,
-  guardrails: readonly Guardrail[],
+  guardrails: readonly Rewriting[],
 ): Promise<StepResult> {
-  const verdictOn = (input: string, hasFile: (n: number) => boolean): Promise<string | undefined> =>
-    firstRefusal(guardrails, (check) => check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })));
-  const refusal = await verdictOn(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
-  if (refusal !== undefined) return refusedMessage(refusal);
+  const verdictOn = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
+    verdictOf(guardrails, text, (check, input) => check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })));
+  const own = await verdictOn(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
+  if (typeof own === "string") return refusedMessage(own);
   const verdicts = await Promise.all(
-    history.map(({ observation, files }) => verdictOn(observations[observation]?.text ?? "", (n) => files.includes(n))),
+    history.map(async ({ observation, files }) => ({
+      observation,
+      verdict: await verdictOn(observations[observation]?.text ?? "", (n) => files.includes(n)),
+    })),
   );
-  const dropped = history.flatMap(({ observation }, i) => (verdicts[i] === undefined ? [] : [observation]));
-  return withExtras(finishResult({}), dropped.length === 0 ? {} : { dropped });
+  const dropped = verdicts.flatMap(({ observation, verdict }) => (typeof verdict === "string" ? [observation] : []));
+  const earlier = verdicts.flatMap(({ observation, verdict }) => (typeof verdict === "object" ? [{ observation, ...verdict }] : []));
+  const rewritten = own === undefined ? earlier : [own, ...earlier];
+  return withExtras(finishResult({}), { ...(dropped.length === 0 ? {} : { dropped }), ...(rewritten.length === 0 ? {} : { rewritten }) });
 }
 
-/** All run at the same time. The first of the list that refuses counts. */
-async function firstRefusal<Check>(checks: readonly Check[], run: (check: Check) => unknown): Promise<string | undefined> {
-  const verdict = (await Promise.all(checks.map(async (check) => run(check)))).find((one) => one !== undefined && one !== null);
-  if (verdict === undefined || (typeof verdict === "string" && verdict !== "")) return verdict;
-  const what = verdict === "" ? "an empty text" : `a value of type ${typeof verdict}`;
+/**
+ * All run at the same time, and the first of the list that refuses counts. Those after one that rewrites get the new text: at once if it has returned no
+ * promise, and else in a second run.
+ */
+export async function verdictOf<Check>(
+  checks: readonly Check[],
+  given: string,
+  run: (check: Check, text: string) => unknown,
+): Promise<Verdict> {
+  let text = given;
+  for (let rest = checks; rest.length > 0; ) {
+    const started: unknown[] = [];
+    for (const check of rest) {
+      const said = attempt(() => run(check, text));
+      started.push(said);
+      if (isRewrite(said) && said.text !== text) break;
+    }
+    const verdicts = (await Promise.all(started)).map(checked);
+    const first = verdicts.findIndex((one) => typeof one === "string" || (one !== undefined && one.text !== text));
+    const verdict = verdicts[first];
+    if (typeof verdict === "string") return verdict;
+    if (verdict === undefined) break;
+    [text, rest] = [verdict.text, rest.slice(first + 1)];
+  }
+  // Providers refuse an empty message.
+  return text === given ? undefined : { text: text.trim() === "" ? "[removed]" : text };
+}
+
+/** If one throws at once, those that have started must still be awaited. */
+function attempt(run: () => unknown): unknown {
+  try {
+    return run();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
+
+const isRewrite = (said: unknown): said is Rewrite => typeof (said as Partial<Rewrite> | null | undefined)?.text === "string";
+
+function checked(said: unknown): Verdict {
+  if (said === undefined || said === null) return undefined;
+  if (isRewrite(said) && Object.keys(said).length === 1) return { text: said.text.toWellFormed() };
+  if (typeof said === "string" && said !== "") return said;
+  const what = said === "" ? "an empty text" : `a value of type ${typeof said}`;
   throw new TriadError(
     "TRIAD_STEP_INVALID",
-    `a guardrail returned ${what}; return undefined to let it pass, or the text for the user to refuse it`,
+    `a guardrail returned ${what}; return undefined to let it pass, the text for the user to refuse it, or { text } to rewrite it`,
   );
 }

@@ -17,6 +17,8 @@ export interface ModelSettings {
   readonly cache?: boolean;
 }
 
+export type ToolChoice = "auto" | "none" | "required" | { readonly type: "tool"; readonly toolName: string };
+
 /** One model of a list. */
 export interface ModelChoice {
   readonly model: AnyModel;
@@ -48,6 +50,17 @@ export type Guardrail = (turn: Turn) => string | undefined | Promise<string | un
 /** Checks an answer. Returns nothing to let it pass, or the text that the user gets in its place. */
 export type OutputGuardrail = (turn: Turn, answer: string) => string | undefined | Promise<string | undefined>;
 
+/** The text that goes on in place of the checked one. */
+export interface Rewrite {
+  readonly text: string;
+}
+type Said = string | Rewrite | undefined;
+
+/** A {@link Guardrail} that may also return `{ text }`. */
+export type Rewriting = (turn: Turn) => Said | Promise<Said>;
+/** An {@link OutputGuardrail} that may also return `{ text }`. */
+export type RewritingOutput = (turn: Turn, answer: string) => Said | Promise<Said>;
+
 /** What an agent has in place of `prompt` and `step`. */
 export interface InstructedFields {
   readonly instructions: Instructions;
@@ -59,6 +72,12 @@ export interface InstructedFields {
   readonly output?: AnswerSchema<unknown>;
   /** How often models are asked in one task. In the last round, the model must answer. Default: the team's, else 100. */
   readonly roundsMax?: number;
+  /** The model must answer after so many rounds in a row that only repeat earlier calls and results. Default: the team's, else no limit. */
+  readonly repeatsMax?: number;
+  /** They check the message of each task that this agent gets, after those of the team. */
+  readonly guardrails?: readonly Rewriting[];
+  /** They check this agent's answers, before those of the team. */
+  readonly outputGuardrails?: readonly RewritingOutput[];
   /** Your own code in place of the loop. `turn.generate()` and `turn.messages()` then have the whole history, with tool calls. */
   readonly step?: (turn: Turn) => StepResult | Promise<StepResult>;
 }

@@ -2,12 +2,14 @@
 import { type AgentManifest, ASK, limits, type ModelLimits, TOOL_PREFIX, TRANSFER } from "@triad/protocol";
 import { z } from "zod";
 import { isSchema } from "./answer-schema.ts";
-import type { Guardrail, InstructedFields, ModelChoice, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
+import type { Guardrails } from "./guardrails.ts";
+import type { InstructedFields, ModelChoice, ModelSettings, Models, Rewriting, RewritingOutput } from "./instructed-agent.ts";
+import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-controls.ts";
 import type { LoopTurn } from "./loop-turn.ts";
 import { labelOf } from "./model-label.ts";
 import { FREE, type Price } from "./price.ts";
 import { toolProblem } from "./tool-fields.ts";
-import type { AnyModel, StepResult, Tool, Turn } from "./turn.ts";
+import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 /** A model of an agent, as its steps use it. */
 export interface DeclaredModel {
@@ -21,9 +23,17 @@ export interface DeclaredModel {
   readonly withinMs?: number;
 }
 
+interface LoopFields
+  extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax">>,
+    LoopHooks,
+    Guardrails {
+  /** The schemas of the hand-offs that have an input, by the next agent. */
+  readonly handoffInputs?: Readonly<Record<string, AnswerSchema<unknown>>>;
+}
+
 export interface InstructedDefinition
   extends Pick<AgentManifest, "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText">,
-    Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax">> {
+    LoopFields {
   readonly toolsOf?: (turn: Turn) => unknown;
   readonly settings?: ModelSettings;
   /** The models after the first. */
@@ -37,7 +47,7 @@ const ROUNDS_MAX = 1_000_000;
 export const aFunction = <F>(): z.ZodType<F> => z.custom<F>((value) => typeof value === "function", "must be a function");
 const names = z.array(z.string()).max(limits.AGENTS_MAX);
 
-const settings: z.ZodType<ModelSettings> = z.strictObject({
+export const settingsSchema: z.ZodType<ModelSettings> = z.strictObject({
   temperature: z.exactOptional(z.number().min(0)),
   topP: z.exactOptional(z.number().min(0).max(1)),
   outputTokensMax: z.exactOptional(z.number().int().min(1)),
@@ -46,49 +56,70 @@ const settings: z.ZodType<ModelSettings> = z.strictObject({
   cache: z.exactOptional(z.boolean()),
   providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
 });
-const roundsMax = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));
+const rounds = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));
+const aSchema = z.custom<AnswerSchema<unknown>>(isSchema, "must be a zod schema or another Standard Schema");
+const SHARED_FIELDS = {
+  guardrails: z.exactOptional(z.array(aFunction<Rewriting>())),
+  outputGuardrails: z.exactOptional(z.array(aFunction<RewritingOutput>())),
+  roundsMax: rounds,
+  repeatsMax: rounds,
+  settings: z.exactOptional(settingsSchema),
+};
 
-interface AgentFields extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax">> {
+interface AgentFields extends LoopFields {
   readonly handoffs?: readonly string[];
   readonly calls?: readonly string[];
   readonly internal?: boolean;
   readonly settings?: ModelSettings;
 }
-interface TeamFields extends Pick<AgentFields, "roundsMax" | "settings"> {
+interface TeamFields extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings">, Guardrails {
   readonly entry?: string;
-  readonly guardrails?: readonly Guardrail[];
-  readonly outputGuardrails?: readonly OutputGuardrail[];
 }
 type Schemas<Fields> = { readonly [K in keyof Fields]-?: z.ZodExactOptional<z.ZodType<NonNullable<Fields[K]>>> };
 
 export const AGENT_FIELDS: Schemas<AgentFields> = {
   instructions: z.exactOptional(z.union([z.string().min(1), aFunction<() => string>()], "must be a text or a function")),
-  handoffs: z.exactOptional(names),
+  handoffs: z.exactOptional(z.array(z.string("must be an agent's name, or `{ to, inputSchema }`")).max(limits.AGENTS_MAX)),
   calls: z.exactOptional(names),
-  output: z.exactOptional(z.custom<NonNullable<AgentFields["output"]>>(isSchema, "must be a zod schema or another Standard Schema")),
+  handoffInputs: z.exactOptional(z.record(z.string(), aSchema)),
+  output: z.exactOptional(aSchema),
   internal: z.exactOptional(z.boolean()),
-  roundsMax,
-  settings: z.exactOptional(settings),
+  prepareStep: z.exactOptional(aFunction<PrepareStep>()),
+  stopWhen: z.exactOptional(
+    z.union([aFunction<StopCondition>(), z.array(aFunction<StopCondition>())], "must be a function, or a list of them"),
+  ),
+  ...SHARED_FIELDS,
 };
 
 export const TEAM_FIELDS: Schemas<TeamFields> = {
   entry: z.exactOptional(z.string()),
-  guardrails: z.exactOptional(z.array(aFunction<Guardrail>())),
-  outputGuardrails: z.exactOptional(z.array(aFunction<OutputGuardrail>())),
-  roundsMax,
-  settings: z.exactOptional(settings),
+  ...SHARED_FIELDS,
 };
 
 const oneRound = (turn: Turn): Promise<StepResult> => (turn as LoopTurn).round();
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null;
+
+/** Gives a `step` the template that it lacks, and splits hand-offs into names and schemas. What is wrong stays as it is, for the check. */
+export function inFullForm(agent: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  const { handoffs, prompt, step, instructions } = agent;
+  if (prompt === undefined && instructions === undefined && step !== undefined)
+    return inFullForm({ ...agent, prompt: { template: PROMPT } });
+  const isWhole = (one: unknown): one is Handoff =>
+    isObject(one) && typeof one["to"] === "string" && Object.keys(one).every((field) => field === "to" || field === "inputSchema");
+  if (!Array.isArray(handoffs) || !handoffs.some(isWhole)) return agent;
+  const inputs = handoffs.filter(isWhole).flatMap(({ to, inputSchema }) => (inputSchema === undefined ? [] : [[to, inputSchema]]));
+  const names = handoffs.map((one: unknown) => (isWhole(one) ? one.to : one));
+  return { ...agent, handoffs: names, ...(inputs.length === 0 ? {} : { handoffInputs: Object.fromEntries(inputs) }) };
+}
 
 /** Before the check: gives each agent the team's model, and one with instructions a prompt and a step. @param config anything */
 export function withDefaults(config: unknown): unknown {
   if (!isObject(config) || !Array.isArray(config["agents"])) return config;
   const { model, price, limits: modelLimits } = config;
   const shared = Object.fromEntries(Object.entries({ price, limits: modelLimits }).filter(([, value]) => value !== undefined));
-  const agents = config["agents"].map((given: unknown) => {
-    if (!isObject(given)) return given;
+  const agents = config["agents"].map((declared: unknown) => {
+    if (!isObject(declared)) return declared;
+    const given = inFullForm(declared);
     const agent = given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
     if (agent["instructions"] === undefined) return agent;
     return {
@@ -101,7 +132,7 @@ export function withDefaults(config: unknown): unknown {
   return { ...config, agents };
 }
 
-/** What `turn.prompt()` gives an agent with instructions. */
+/** What `turn.prompt()` gives an agent without a template. */
 const PROMPT = "{{input:text}}";
 
 interface Checked extends AgentFields {
@@ -162,7 +193,8 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     settings: (own ?? team.settings) && { ...team.settings, ...own },
     isEntry: agent.name === team.entry || undefined,
     internal: internal || undefined,
-    holdsText: (team.outputGuardrails?.length ?? 0) > 0 || undefined,
+    repeatsMax: agent.step === oneRound ? (agent.repeatsMax ?? team.repeatsMax) : undefined,
+    holdsText: [team, agent].some(({ outputGuardrails = [] }) => outputGuardrails.length > 0) || undefined,
   };
   const set = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined));
   return { ...rest, ...first, ...set, ...(instructions === undefined ? {} : instructed) } as Defined<A>;
@@ -202,9 +234,10 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
         problems.push(`, ${field}: "${to}" is too long for the name of a tool`);
     }
   }
-  for (const field of ["calls", "output", "roundsMax"] as const) {
+  for (const field of ["calls", "output", "roundsMax", "repeatsMax", "prepareStep", "stopWhen", "guardrails"] as const) {
     if (agent[field] !== undefined && !isLoop) problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);
   }
+  if (agent.handoffInputs !== undefined && !isLoop) problems.push(", handoffs: `inputSchema` needs `instructions` and no `step`");
   if (typeof tools === "function" && !isLoop) problems.push(": `tools` can be a function only with `instructions` and no `step`");
   if (instructions === undefined) return problems;
   if (agent.prompt.template !== PROMPT) problems.push(": it has `instructions` and `prompt`; remove one of them");

@@ -1,6 +1,8 @@
 /** What the author of a team declares. */
 import type { AgentName, ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
+import type { Guardrails } from "./guardrails.ts";
 import type { Guardrail, InstructedFields, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
+import type { Handoff, LoopHooks } from "./loop-controls.ts";
 import type { Price } from "./price.ts";
 import type { RoutingConfig } from "./routing-agent.ts";
 import type { ScoreConfig } from "./score-fields.ts";
@@ -50,7 +52,15 @@ export interface DefinedAgent<M extends Models = string> extends AgentConfig<M> 
 }
 
 /** An agent that is instructions, tools and hand-offs. Its model is asked again and again, until it answers or hands off. */
-export interface InstructedAgentConfig extends Omit<AgentConfig<Models>, "prompt" | "step" | "tools" | "view">, InstructedFields {}
+export interface InstructedAgentConfig
+  extends Omit<AgentConfig<Models>, "prompt" | "step" | "tools" | "view">,
+    InstructedFields,
+    LoopHooks {}
+
+/** The same, with hand-offs that have an input. */
+export interface HandingAgentConfig extends Omit<InstructedAgentConfig, "handoffs"> {
+  readonly handoffs: readonly (AgentName | Handoff)[];
+}
 
 export interface TeamConfig {
   readonly name: string;
@@ -70,6 +80,7 @@ export interface TeamConfig {
   readonly settings?: ModelSettings;
   /** For agents with instructions that have none of their own. */
   readonly roundsMax?: number;
+  readonly repeatsMax?: number;
   /** The agent that gets a message if no other keeps the conversation. Default: the router chooses. */
   readonly entry?: string;
   /** They check each message before any agent gets it. */
@@ -106,6 +117,11 @@ export interface TeamConfig {
 /** A team whose agents may have instructions, or lists of models. */
 export interface AnyTeamConfig extends Omit<TeamConfig, "agents"> {
   readonly agents: readonly (AgentConfig<Models> | InstructedAgentConfig)[];
+}
+
+/** A team whose guardrails may rewrite. Its agents may also be plain objects in all forms that `defineAgent` takes. */
+export interface RewritingTeamConfig extends Omit<TeamConfig, "agents" | "guardrails" | "outputGuardrails">, Guardrails {
+  readonly agents: readonly (AgentConfig<Models> | Omit<AgentConfig<Models>, "prompt"> | InstructedAgentConfig | HandingAgentConfig)[];
 }
 
 /**

@@ -323,6 +323,8 @@ export interface Turn extends TurnFiles {
   readonly attempt: number;
   /** The person for whom the task is done, as its sender has named them. Called agents have the same one. */
   readonly user: string | undefined;
+  /** The secrets of the request, also in a called agent. Keep them out of results, facts and the inputs of effects, which are stored in clear. */
+  readonly runtimeContext: Readonly<Record<string, Json>>;
   /** For an agent with `instructions` and its own `step`: its system message. `generate` sends it by itself. Otherwise empty. */
   readonly instructions: string;
   /** The task's input. */

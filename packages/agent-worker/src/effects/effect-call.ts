@@ -69,6 +69,8 @@ export interface EffectCall {
   readonly readOnly?: boolean | undefined;
   /** For a model that gets more than `input` says: whether this answer, recorded in another run, was to the same request. */
   readonly isAnsweredBy?: (answer: object) => boolean | Promise<boolean>;
+  /** Called before the call is made, if an earlier start has made it too. */
+  readonly onRepeat?: () => void;
   /** The model gets tools that its provider defines. */
   readonly hasProviderTools?: boolean;
   /** For a call with limits: waits until it may be made, or until the signal fires. The returned function frees its place. */

@@ -260,6 +260,7 @@ export class EffectJournal implements StepJournal {
     this.activity.enter();
     try {
       const round = asks ? await this.intendAlone(place, call, input) : await this.intend(place, call, input);
+      if (found !== undefined) call.onRepeat?.();
       if (round !== undefined) ended = await this.invoke(call, () => invoke(effectKey(this.dispatch, place.n, round)));
     } finally {
       free();

@@ -13,10 +13,14 @@ type Team = ReadonlyMap<string, { readonly description?: string }>;
 const about = (team: Team, name: string): string => team.get(name)?.description ?? "";
 
 /** The round handles their calls itself. */
-export function transferTools(names: readonly string[], team: Team): Readonly<Record<string, Tool>> {
+export function transferTools(
+  { handoffs: names = [], handoffInputs = {} }: RoundPorts["definition"],
+  team: Team,
+): Readonly<Record<string, Tool>> {
   const tools = names.map((to) => {
     const description = `Hands the conversation over to the agent ${to}. ${about(team, to)}`.trim();
-    return [TRANSFER + to, { description, inputSchema: NOTHING, execute: () => to }] as const;
+    const inputSchema = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : NOTHING;
+    return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
   return Object.fromEntries(tools);
 }

@@ -2,10 +2,9 @@
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ToolCall } from "../model.ts";
-import { checkSaid, withheld } from "../models/early-end.ts";
+import { checkSaid, hasFile, withheld } from "../models/early-end.ts";
 import { readAnswer } from "../tools/typed-answer.ts";
 import type { Answer } from "./ask.ts";
-import { hasFile } from "./made-files.ts";
 
 export type Next =
   | { readonly kind: "summary"; readonly from: number }
@@ -29,6 +28,13 @@ export async function decide(answer: Answer, { output, roundsMax, settings }: Ag
   if (answer.isForged === true) return afterForgery(answer);
   if (isLast !== true && answer.isPaused === true) return { kind: "resume" };
   if (text.trim() === "" && !hasFile(answer)) {
+    if (answer.isStuck === true)
+      throw failed(
+        `the model's rounds made no progress, and then it gave no answer${cutShort === "length" ? "; raise `outputTokensMax`" : ""}`,
+        {
+          retryable: false,
+        },
+      );
     if (isLast === true && cutShort === undefined)
       throw failed(`the model gave no answer in round ${roundsMax}, the last one; raise \`roundsMax\``, { retryable: false, roundsMax });
     // Some models say nothing after a tool's result. The same request would get the same silence.

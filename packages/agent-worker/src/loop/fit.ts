@@ -1,6 +1,7 @@
 /** Selects what a request has of a history: all of it if it fits, else the part that the next summary covers. Pure. */
 import {
   type Dispatch,
+  type LeftOut,
   limits,
   openingOf,
   type Piece,
@@ -11,6 +12,7 @@ import {
   type Selection,
 } from "@triad/protocol";
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
+import { tokensOf } from "../models/told-output.ts";
 import type { Entry, History } from "./history.ts";
 
 /** The largest shares of the room. The newest event and a summary always fit together. */
@@ -19,11 +21,22 @@ const SUMMARY_SHARE = 0.25;
 /** The share of the room that a summary leaves as it is. */
 const KEPT_SHARE = 1 / 3;
 
+/** How a request differs from the whole one, after a refusal. */
+export interface Less {
+  readonly events: readonly LeftOut[];
+  /** In place of `contextTokens`. */
+  readonly tokens?: number;
+  /** `none`: whatever the size, the model is asked for its next move. */
+  readonly summary?: "short" | "none";
+}
+
 export interface Fitted {
   readonly messages: PromptMessage[];
   readonly selection: Selection;
   /** The note about the user, if the request has one. */
   readonly known: string | undefined;
+  /** The first event of those that a summary should leave as they are. */
+  readonly keptFrom: number;
 }
 
 interface Sized {
@@ -34,43 +47,54 @@ interface Sized {
 type Asker = Pick<Dispatch, "agent" | "task" | "called" | "userFacts">;
 
 /** @param room the tokens that the history may have */
-export function fitted(history: History, asker: Asker, model: string | undefined, room: number): Fitted {
-  const { selection, pieces, known, opening } = measured(history, asker, model, room);
-  const summaryUpTo = toSumUp(pieces, room, countTokens(opening.join()));
-  if (summaryUpTo === undefined) return { messages: promptOf(opening, pieces, {}), selection, known };
+export function fitted(history: History, asker: Asker, model: string | undefined, room: number, less?: Less): Fitted {
+  const { selection, pieces, known, opening, openingTokens } = measured(history, asker, model, room, less?.events);
+  const summaryUpTo = less?.summary === "none" ? undefined : toSumUp(pieces, room, openingTokens);
+  if (summaryUpTo === undefined) return { messages: promptOf(opening, pieces, {}), selection, known, keptFrom: 0 };
+  const asked: Selection = { ...selection, summaryUpTo, ...(less?.summary === "short" ? { isShort: true } : {}) };
   // Without the user's facts, because the summary stays in a conversation that other people may share.
-  const messages = promptOf(openingOf(undefined, history.summary, selection), pieces, { summaryUpTo });
-  return { messages, selection: { ...selection, summaryUpTo }, known: undefined };
+  const messages = promptOf(openingOf(undefined, history.entries, asked), pieces, asked);
+  return { messages, selection: asked, known: undefined, keptFrom: pieces[tooOld(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo };
 }
 
 /** For a step that writes no summaries: the newest events that fit. */
 export function newest(history: History, asker: Asker, model: string | undefined, room: number): PromptMessage[] {
-  const { selection, pieces, known, opening } = measured(history, asker, model, room);
-  const first = tooOld(pieces, room - countTokens(opening.join()));
-  return promptOf(first === 0 ? opening : openingOf(known, history.summary, { ...selection, isCut: true }), pieces.slice(first), {});
+  const { selection, pieces, known, opening, openingTokens } = measured(history, asker, model, room);
+  const first = tooOld(pieces, room - openingTokens);
+  return promptOf(first === 0 ? opening : openingOf(known, history.entries, { ...selection, isCut: true }), pieces.slice(first), {});
 }
 
+/** The message of the running task is never cut. It counts only up to its share, or every round would need a summary. */
 function measured(
   { entries, summary, isCut }: History,
   { agent, task, called, userFacts }: Asker,
   model: string | undefined,
   room: number,
+  leftOut: readonly LeftOut[] = [],
 ) {
   const [tokensMax, openingMax] = [Math.floor(room * EVENT_SHARE), Math.floor(room * SUMMARY_SHARE)];
+  const tooLong = entries.filter((entry) => entry.tokens > tokensMax && !(entry.type === "opened" && entry.task === task));
+  const isSummaryCut = summary !== undefined && !fits(summary.text + (summary.request ?? ""), openingMax);
   const cuts = [
-    ...entries.filter(({ tokens }) => tokens > tokensMax).map((entry) => [entry.seq, lengthOfEach(entry, tokensMax)] as const),
-    ...(summary === undefined || fits(summary.text, openingMax) ? [] : [[summary.seq, lengthWithin(summary.text, openingMax)] as const]),
+    ...tooLong.map((entry) => [entry.seq, lengthOfEach(entry, tokensMax)] as const),
+    ...(isSummaryCut ? [[summary.seq, lengthWithin(summary.text, openingMax)] as const] : []),
   ];
   const selection: Selection = {
-    ...{ agent, model, from: entries[0]?.seq ?? 1, to: entries.at(-1)?.seq ?? 0 },
+    ...{ agent, model, task, from: entries[0]?.seq ?? 1, to: entries.at(-1)?.seq ?? 0 },
     ...(called === true ? { called: task } : {}),
     ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
     ...(isCut ? { isCut } : {}),
+    ...(leftOut.length === 0 ? {} : { leftOut }),
   };
-  const sizes = new Map(entries.map(({ seq, tokens }) => [seq, Math.min(tokens, tokensMax)]));
-  const pieces: readonly (Piece & Sized)[] = piecesOf(entries, selection).map((piece) => ({ ...piece, tokens: sizes.get(piece.seq) ?? 0 }));
+  const sizes = new Map(entries.map(({ seq, tokens }) => [seq, tokens]));
+  const pieces: readonly (Piece & Sized)[] = piecesOf(entries, selection).map((piece) => ({
+    ...piece,
+    tokens: Math.min(tokensMax, piece.isChanged === true ? tokensOf(piece.messages) : (sizes.get(piece.seq) ?? 0)),
+  }));
   const known = knownOf(userFacts, openingMax);
-  return { selection, pieces, known, opening: openingOf(known, summary, selection) };
+  const opening = openingOf(known, entries, selection);
+  const openingTokens = opening.reduce((sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)), 0);
+  return { selection, pieces, known, opening, openingTokens };
 }
 
 const missing = (count: number): string => `… [${count} more characters are not shown]`;

@@ -8,11 +8,11 @@ import {
   BoundedMap,
   type Dispatch,
   messagesOf,
+  newestSummary,
   ownForm,
   partsIn,
   type SaidEntry,
   type StoredBody,
-  summaryOf,
   type TranscriptEvent,
   textIn,
 } from "@triad/protocol";
@@ -27,8 +27,7 @@ export interface Entry extends SaidEntry, Pick<TranscriptEvent, "id" | "prev" | 
 }
 
 export interface History {
-  /** The newest one, with the number of its event. */
-  readonly summary: { readonly seq: number; readonly text: string; readonly from: number } | undefined;
+  readonly summary: ReturnType<typeof newestSummary>;
   /** Oldest first. */
   readonly entries: readonly Entry[];
   /** There are earlier events that no summary covers. */
@@ -72,8 +71,7 @@ export class Histories {
         entry = await this.entryOf(at(page, seq) as TranscriptEvent);
       }
       entries.push(entry);
-      const found = summaryOf(entry);
-      summary ??= found && { ...found, seq };
+      summary ??= newestSummary([entry]);
       id = entry.prev;
       tokens += entry.tokens;
       bytes += entry.bytes;

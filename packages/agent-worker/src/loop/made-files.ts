@@ -2,23 +2,10 @@
 import { type FileView, isFile, type Json, limits, MESSAGES_LEVEL, type MessagePart, messageOf, TriadError } from "@triad/protocol";
 import type { ModelAnswer } from "../model.ts";
 import type { ModelPorts } from "../models/ask-model.ts";
+import { PICTURES } from "../models/early-end.ts";
 import type { RoundPorts } from "./round-ports.ts";
 
-/** A provider's tool returns a picture as a bare text in base64. These are the beginnings of PNG, JPEG and WebP. */
-const PICTURES: readonly (readonly [string, string])[] = [
-  ["iVBORw0KGgo", "png"],
-  ["/9j/", "jpeg"],
-  ["UklGR", "webp"],
-];
-
 const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
-
-/** An answer with a file is not empty, also if the file could not be stored. */
-export const hasFile = ({ parts = [] }: ModelAnswer): boolean =>
-  (parts as unknown as readonly MessagePart[]).some((part) => {
-    if (part.type !== "tool-result") return part.type === "file";
-    return part.files !== undefined || PICTURES.some(([beginning]) => JSON.stringify(part.output).includes(`"${beginning}`));
-  });
 
 /** Replaces the texts and the references in a value, for which `change` has something. */
 async function changed(value: Json, change: (leaf: string | FileView) => Promise<Json | undefined>): Promise<Json> {

@@ -10,6 +10,7 @@ import {
   REFUSED,
   type ReleasedRound as Round,
   releasedRound,
+  releasedSummary,
   SUM_UP,
   TRANSFER,
   withFileLines,
@@ -94,7 +95,7 @@ function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader
     ...(known.length === 0
       ? []
       : [within(`What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`, Math.floor(room * SUMMARY_SHARE))]),
-    ...(summary === undefined ? [] : [within(summary.text, Math.floor(room * SUMMARY_SHARE))]),
+    ...(summary === undefined ? [] : [within(releasedSummary(summary), Math.floor(room * SUMMARY_SHARE))]),
     ...(isCut ? ["Earlier messages are not shown."] : []),
   ];
   return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };

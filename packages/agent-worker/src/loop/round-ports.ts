@@ -1,7 +1,8 @@
 /** What a round needs of its step. */
 import type { Dispatch } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import type { Turn } from "../authoring/turn.ts";
+import type { Situation } from "../authoring/instructed-agent.ts";
+import type { Tool, Turn } from "../authoring/turn.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import type { History } from "./history.ts";
 
@@ -13,4 +14,15 @@ export interface RoundPorts {
   readonly generation: GenerationPorts;
   instructions(): Promise<string>;
   history(): Promise<History>;
+}
+
+/** What a request is made of. */
+export interface RoundGiven {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly instructions: string;
+  readonly tools: Readonly<Record<string, Tool>>;
+  readonly history: History;
+  readonly contextTokens: number;
+  readonly situation: Situation;
 }

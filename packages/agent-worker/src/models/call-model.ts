@@ -3,33 +3,39 @@ import type { Json } from "@triad/protocol";
 import type { ModelSettings } from "../authoring/instructed-agent.ts";
 import type { Tool } from "../authoring/turn.ts";
 import { NoteFilter, ThoughtFilter, withoutThoughts } from "../core/index.ts";
-import type { Asked, Model, ModelAnswer } from "../model.ts";
+import type { Asked, Model, ModelAnswer, ModelRequest, ToolCall } from "../model.ts";
 import type { SdkPorts } from "../ports.ts";
 import { asJson } from "../tools/tool-call.ts";
 import { recordedCall } from "../tools/tool-input.ts";
-import { askCounted, type ModelPorts } from "./ask-model.ts";
+import { askCounted } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { firstAnswer, type ListedModel } from "./model-list.ts";
+import { checkSaid, hasFile } from "./early-end.ts";
+import { firstAnswer, type ListPorts } from "./model-list.ts";
 
-export interface GenerationPorts extends ModelPorts {
+export interface GenerationPorts extends ListPorts {
   /** The first of `models`. */
   readonly declared: string | undefined;
-  readonly models: readonly ListedModel[];
   readonly settings: ModelSettings | undefined;
   /** For the whole request. */
   readonly contextTokens: number;
   /** A guardrail checks the answer first, so nothing is streamed. */
   readonly holdsText: boolean;
+  /** The attempt of the step, from 1. */
+  readonly attempt: number;
   readonly ask: SdkPorts["ask"];
   emit(text: string): void;
 }
 
-export interface ModelOrder extends Omit<Asked, "onText"> {
+export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly stream: boolean;
   /** Recorded together with the answer. */
   readonly recorded?: object;
   /** The live text ends where the model writes the tag of a note. */
   readonly holdsNotes?: true;
+  /** Throws if the answer can't be used. An empty one goes to the next model in any case. */
+  readonly check?: ((answer: ModelAnswer, model: string | undefined) => void) | undefined;
+  /** The request lacks something, because the whole one was refused. */
+  readonly isReduced?: boolean;
   /** Changes the answer before it is recorded. */
   readonly finish?: (answer: ModelAnswer) => Promise<ModelAnswer>;
 }
@@ -40,24 +46,39 @@ export function callModel(
   given: GenerationPorts,
   askedOf: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
 ): Promise<Json> {
-  return firstAnswer(given.models, given, async ({ declared, load }, ports, began) => {
+  return firstAnswer(given, async ({ declared, load, withinMs }, ports, begun, isLast) => {
     // Includes loading the model, which the first call in a thread does.
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
       const order = await askedOf(declared, model);
-      const { request, stream, recorded, finish } = order;
+      const { request, stream, recorded, finish, isReduced = false } = order;
       const emit = (text: string): void => {
-        began();
+        if (!stream) return;
+        begun.shown();
         ports.emit(text);
       };
+      // Only a stream tells when a model has begun.
+      const isTimed = withinMs !== undefined && !isLast;
       const ask = async (meter: CallMeter): Promise<ModelAnswer> => {
         meter.sent([request.system, request.messages ?? request.prompt, request.rounds, request.tools], ports.signal());
-        const answer = stream ? await streamed(model, order, { ...ports, emit }, meter) : await ports.ask(model, order, ports.signal());
+        const answer = await (stream || isTimed
+          ? streamed(model, { ...order, onPiece: begun.wrote }, { ...ports, emit }, meter)
+          : ports.ask(model, order, ports.signal()));
         return { ...answer, text: withoutThoughts(answer.text) };
       };
-      const counted = await askCounted(model.label, ask, ports, declared);
-      const { calls, ...answer } = (await finish?.(counted)) ?? counted;
+      const modelCalled: typeof ports.modelCalled = (call) => ports.modelCalled(isReduced ? { ...call, isReduced } : call);
+      const counted = await askCounted(model.label, ask, { ...ports, modelCalled }, declared);
+      try {
+        order.check?.(counted, declared);
+        if (!isLast && isEmpty(counted)) checkSaid(counted, declared, request.outputTokensMax);
+      } catch (error) {
+        const { tokensIn, tokensOut, costUsd } = counted;
+        ports.paidApart(declared ?? model.label, { tokensIn, tokensOut, costUsd });
+        throw error;
+      }
+      const { calls: asked, ...answer } = (await finish?.(counted)) ?? counted;
+      const calls = asked?.map((call, i) => judged(call, request, i === asked.length - 1 && answer.cutShort === "length"));
       // `streamed` tells whoever reads the log later that people have seen the text.
       const said = {
         ...answer,
@@ -74,19 +95,32 @@ export function callModel(
   });
 }
 
-async function streamed(model: Model, order: ModelOrder, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
+/** Thoughts alone are no answer. */
+export const isEmpty = (answer: ModelAnswer): boolean =>
+  answer.text.trim() === "" && answer.calls === undefined && answer.isPaused !== true && !hasFile(answer);
+
+const CUT_OFF = "Your answer reached its output limit within this call, so the call was not made. Use shorter arguments, or several calls.";
+
+/** The SDK reads missing arguments as `{}`, so a call that was cut off may look whole. */
+function judged(call: ToolCall, { tools = [] }: ModelRequest, isCut: boolean): ToolCall {
+  if (isCut) return { ...call, problem: CUT_OFF, isVoid: true };
+  return tools.some(({ name }) => name === call.name) ? call : { problem: `there is no tool "${call.name}"`, ...call, isVoid: true };
+}
+
+async function streamed(model: Model, order: ModelOrder & Asked, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
   const thoughts = new ThoughtFilter();
   const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
   const say = (piece: string, isLast: boolean): void => {
     const text = notes?.pass(piece, isLast) ?? piece;
     if (text !== "") ports.emit(text);
   };
-  if (ports.settings?.stream === false) {
+  if ((order.request.stream ?? ports.settings?.stream) === false) {
     const whole = await ports.ask(model, order, ports.signal());
     say(withoutThoughts(whole.text), true);
     return whole;
   }
   const onText = (piece: string): void => {
+    if (piece !== "") order.onPiece?.();
     meter.heard(piece);
     say(thoughts.pass(piece), false);
   };

@@ -1,6 +1,6 @@
 /** Errors for answers that ended early. The same request would end the same way, so the step is not tried again. */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { TriadError } from "@triad/protocol";
+import { type MessagePart, TriadError } from "@triad/protocol";
 import type { CutShort, ModelAnswer } from "../model.ts";
 
 /** How much of an answer its error quotes. */
@@ -26,6 +26,20 @@ export function earlyEnd(thrown: unknown, model: string, last: LanguageModelV4Ge
   const details = { retryable: false, cutShort: "length", answer: text.slice(0, SAID_LENGTH_MAX) };
   return new TriadError("TRIAD_MODEL_FAILED", `${model}: the answer was cut off; raise \`maxOutputTokens\``, details);
 }
+
+/** A provider's tool returns a picture as a bare text in base64. These are the beginnings of PNG, JPEG and WebP. */
+export const PICTURES: readonly (readonly [string, string])[] = [
+  ["iVBORw0KGgo", "png"],
+  ["/9j/", "jpeg"],
+  ["UklGR", "webp"],
+];
+
+/** An answer with a file is not empty, also if the file could not be stored. */
+export const hasFile = ({ parts = [] }: ModelAnswer): boolean =>
+  (parts as unknown as readonly MessagePart[]).some((part) => {
+    if (part.type !== "tool-result") return part.type === "file";
+    return part.files !== undefined || PICTURES.some(([beginning]) => JSON.stringify(part.output).includes(`"${beginning}`));
+  });
 
 /** An empty answer is an error. */
 export function checkSaid(answer: ModelAnswer, model: string | undefined, outputTokensMax: number | undefined): void {

@@ -14,6 +14,7 @@ import type { Spent } from "./ask-model.ts";
 import { callModel, type GenerationPorts } from "./call-model.ts";
 import { checkSaid, withheld } from "./early-end.ts";
 import { checkOptions, toolSpecs } from "./generate-options.ts";
+import { beginningAt } from "./model-list.ts";
 import { type RoundRequest, RoundRequests } from "./round-requests.ts";
 import { setupDigest } from "./tool-size.ts";
 import { roundOf, useTool } from "./use-tool.ts";
@@ -143,12 +144,17 @@ async function askOnce({ call, requestFor }: RoundRequest, options: GenerateOpti
   let isCalled = false;
   const setupOf = (): Promise<string | undefined> => setupDigest(toolSpecs(options.tools ?? {}), ports.settings);
   const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> => setup === (await setupOf());
-  const answer = (await ports.effects.run({ ...call, isAnsweredBy }, async (idempotencyKey) => {
+  let { models } = ports;
+  // A stream that breaks after its first text ends the attempt.
+  const onRepeat = (): void => {
+    if (stream) models = beginningAt(ports.models, ports.attempt - 1);
+  };
+  const answer = (await ports.effects.run({ ...call, isAnsweredBy, onRepeat }, async (idempotencyKey) => {
     isCalled = true;
     const setup = await setupOf();
     // With another policy, the journal decides about a call that may have happened.
     const mayRepeat = (error: unknown): boolean => call.onDoubt === "sameKey" || !mayHaveHappened(error);
-    return callModel(options.tools ?? {}, { ...ports, mayRepeat }, (_declared, model) => ({
+    return callModel(options.tools ?? {}, { ...ports, models, mayRepeat }, (_declared, model) => ({
       request: { ...ports.settings, ...requestFor(model), idempotencyKey },
       stream,
       recorded: { setup },

@@ -102,14 +102,14 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
     isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === setupOf().setup,
   };
   const answer = (await given.effects.run(call, (key) =>
-    firstAnswer(given.models, given, async (model, ports, began) => {
+    firstAnswer(given, async (model, ports, begun) => {
       const headers = { ...options.headers, "idempotency-key": key };
       const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
       const once = async (meter: CallMeter): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
         const loaded = await ports.load(model);
         const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
         const came: Came = (text) => {
-          began();
+          begun.shown();
           meter.heard(text);
         };
         meter.sent([prompt, options.tools], abortSignal);

@@ -13,14 +13,14 @@ const SHARE_MAX = 0.25;
 const TOKENS_MIN = 64;
 
 /** @param results oldest first @param tokensMax budget for all of them together. @returns the same object where a result is shown in full */
-export function shownResults(results: readonly Told[], tokensMax: number): readonly Told[] {
+export function shownResults(results: readonly Told[], tokensMax: number, eachMax: number = tokensMax * SHARE_MAX): readonly Told[] {
   let room = tokensMax;
   const shown = results.toReversed().map((result, age) => {
     const { text, files } = result;
     const isFull = age === 0 || files * FILE_TOKENS <= room;
     if (isFull) room = Math.max(0, room - files * FILE_TOKENS);
     const noted = isFull ? text : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
-    const most = Math.max(TOKENS_MIN, Math.floor(Math.min(room, tokensMax * SHARE_MAX)));
+    const most = Math.max(TOKENS_MIN, Math.floor(Math.min(room, eachMax)));
     const part = noted === text ? beginningOf(result, most) : measured(noted, most);
     room = Math.max(0, room - part.tokens);
     const told = isFull && part.text === text ? result : { text: part.text, files: isFull ? files : 0 };

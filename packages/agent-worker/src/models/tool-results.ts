@@ -1,5 +1,6 @@
 /** Shortens the tool results of rounds for the model. The journal keeps them in full. */
 import type { Json } from "@triad/protocol";
+import { countTokens, fits } from "../core/index.ts";
 import type { ToolRound } from "../model.ts";
 import { shownResults } from "./shown-text.ts";
 import { type Output, type Told, toldOf, withTold } from "./told-output.ts";
@@ -13,6 +14,15 @@ const noVersion: OwnOf = () => undefined;
 /** With several rounds, the cut moves in each one. round-budget.ts cuts rarely. @param tokensMax budget for all results together */
 export function toldRounds(rounds: readonly ToolRound[], tokensMax: number): readonly ToolRound[] {
   return fitted(rounds, tokensMax, ownVersion);
+}
+
+/** The results of one round share the budget. A short one takes nothing from the others, and a single one may have all of it. */
+export function toldRound(round: ToolRound, tokensMax: number): ToolRound {
+  const told = toldIn(round);
+  const long = told.filter(({ text }) => !fits(text, tokensMax / told.length));
+  const short = long.length === 0 ? [] : told.filter((one) => !long.includes(one));
+  const left = short.reduce((tokens, { text }) => tokens - countTokens(text), tokensMax);
+  return withResults(round, shownResults(told, tokensMax, left / Math.max(1, long.length)));
 }
 
 /** The results by which levels 0 to 2 identify a model call, without regard to a tool's own version for the model. They must never change. */

@@ -3,14 +3,17 @@ import { type Dispatch, MESSAGES_LEVEL, type TranscriptEvent, TriadError } from 
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
+import { refusedMessage } from "../authoring/guardrails.ts";
 import { labelOf } from "../authoring/model-label.ts";
 import type { GenerateOptions, StepResult, Turn } from "../authoring/turn.ts";
 import { countTokens } from "../core/index.ts";
 import { askTools, ownTools } from "../loop/agent-tools.ts";
 import { newest } from "../loop/fit.ts";
 import { entryOf, type History } from "../loop/history.ts";
+import { ownVerdict } from "../loop/own-check.ts";
 import { newestMessages, readerOf } from "../loop/released-messages.ts";
 import { round } from "../loop/round.ts";
+import type { RoundPorts } from "../loop/round-ports.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 import { contextTokensOf } from "./turn-view.ts";
@@ -80,17 +83,23 @@ export class TurnLoop {
 
   async round(): Promise<StepResult> {
     const { turn, dispatch, definition, surroundings, generation } = this.ports;
-    if (dispatch.ensemble) return this.asMember();
     const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * contextTokensOf(definition));
-    return round({
+    let history: Promise<History> | undefined;
+    const ports: RoundPorts = {
       turn,
       dispatch,
       definition,
       team: surroundings.team,
       generation: generation(),
       instructions: () => this.readInstructions(),
-      history: () => surroundings.memory.histories.load(dispatch, tokensMax),
-    });
+      history() {
+        history ??= surroundings.memory.histories.load(dispatch, tokensMax);
+        return history;
+      },
+    };
+    if (!dispatch.ensemble) return round(ports);
+    const refusal = await ownVerdict(ports);
+    return typeof refusal === "string" ? refusedMessage(refusal) : this.asMember();
   }
 
   /** The members of an ensemble share one step, and must not see each other's rounds. So each makes all its rounds in that step. */

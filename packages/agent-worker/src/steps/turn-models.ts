@@ -114,6 +114,7 @@ export class TurnModels {
       settings: definition.settings,
       contextTokens: contextTokensOf(definition),
       holdsText: holdsText(definition, dispatch),
+      attempt: dispatch.attempt,
       ask: this.ports.sdk.ask,
       emit,
     };

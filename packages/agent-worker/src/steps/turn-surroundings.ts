@@ -1,4 +1,5 @@
 /** What a turn needs from its thread. */
+import type { RuntimeContext } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../authoring/turn.ts";
@@ -18,6 +19,8 @@ export interface TurnSurroundings {
   readonly sdk: SdkPorts;
   emit(fence: number, text: string): void;
   modelCalled(call: ModelCall): void;
+  /** Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON. */
+  readonly openContext?: (sealed: string) => RuntimeContext;
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;
   /** Pauses before a model is asked again. Default: a timer. */

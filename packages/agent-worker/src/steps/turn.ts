@@ -4,7 +4,7 @@
  */
 
 import type { LanguageModelV4 } from "@ai-sdk/provider";
-import type { FileView, Json, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
+import type { FileView, Json, RuntimeContext, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
@@ -76,6 +76,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const changed: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
     const own = (name: keyof StepTurn): unknown => (typeof this[name] === "function" ? this[name].bind(this) : this[name]);
     return new Proxy(this, { get: (_turn, name: keyof StepTurn) => (Object.hasOwn(changed, name) ? changed[name] : own(name)) });
+  }
+
+  /** Decrypted at each use, so that a logged turn does not have it. */
+  get runtimeContext(): RuntimeContext {
+    const { runtimeContext: sealed } = this.dispatch;
+    return sealed === undefined ? {} : (this.surroundings.openContext ?? JSON.parse)(sealed);
   }
 
   round(): Promise<StepResult> {

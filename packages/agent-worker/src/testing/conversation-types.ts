@@ -8,6 +8,8 @@ import type { StandIns, ToolRun } from "./step-run.ts";
 export interface ConversationGiven extends StandIns {
   /** The person who sends the messages. */
   readonly user?: string;
+  /** That of each message which has none of its own. */
+  readonly runtimeContext?: Readonly<Record<string, Json>>;
   /** The facts that the conversation begins with. */
   readonly facts?: Readonly<Record<string, Json>>;
   /** Computes all scores of the team after each task, whatever their shares. A judge's call comes after the calls of the agents. */
@@ -20,6 +22,7 @@ export interface MessageOptions {
   readonly requires?: Requirements;
   readonly facts?: Readonly<Record<string, Json>>;
   readonly user?: string;
+  readonly runtimeContext?: Readonly<Record<string, Json>>;
   readonly whenBusy?: WhenBusy;
   readonly strategy?: Strategy;
   readonly deadlineMs?: number;

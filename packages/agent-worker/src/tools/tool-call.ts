@@ -45,7 +45,11 @@ export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unkno
     const { stepTurn: turn } = ports;
     const given = { messages: [], context: {}, ...options, abortSignal, key, toolCallId, user: turn.user };
     // Not enumerable, so that a tool can still log or copy its options.
-    Object.defineProperties(given, { facts: { get: facts.begin() }, turn: { value: turn } });
+    Object.defineProperties(given, {
+      facts: { get: facts.begin() },
+      turn: { value: turn },
+      runtimeContext: { get: () => turn.runtimeContext },
+    });
     const run = (): Promise<unknown> => lastOf(execute(input as never, given));
     const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
     if (isResult(result)) ports.warn(DROPPED_RESULT);
@@ -74,7 +78,7 @@ async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts:
       toolCall: toolCallId,
       certain: tool.certain,
       readOnly: tool.readOnly,
-      undo: undoOf(tool),
+      undo: undoOf(tool, ports.stepTurn),
       facts,
       place,
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
@@ -98,8 +102,10 @@ function placeOf({ name, tool: { limits: given }, input }: ToolUse, ports: ToolP
 }
 
 /** A call that only asked a person has done nothing. */
-function undoOf({ undo }: Tool): EffectCall["undo"] {
-  return undo && ((result, key) => (questionIn(result) === undefined ? undo(result, key) : undefined));
+function undoOf(tool: Tool, turn: Turn): EffectCall["undo"] {
+  const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
+  const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
+  return undo && ((result, key) => (questionIn(result) === undefined ? undo(result, key, call) : undefined));
 }
 
 /** A `needsApproval` function may depend on things that change. So its result is recorded and holds for every start. */
@@ -125,6 +131,7 @@ const OF_THE_STEP: ReadonlySet<string> = new Set([
   "TRIAD_STEP_TIMEOUT",
   "TRIAD_DEADLINE",
   "TRIAD_NOT_AVAILABLE",
+  "TRIAD_CONTEXT_KEY",
   "TRIAD_BODY_UNAVAILABLE",
   "TRIAD_EFFECT_MISMATCH",
   "TRIAD_EFFECTS_TOO_MANY",

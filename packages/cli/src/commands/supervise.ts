@@ -2,12 +2,14 @@
  * The supervisor process, which `up` starts in the background. It connects the cluster's processes, the signals and the plan to the generic Supervisor. SIGTERM
  * stops the cluster in order. SIGHUP reads the plan again, starts or drains workers, and restarts children that were given up.
  */
+
 import { existsSync, rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { markWhenReady } from "../cluster/bootstrap-mark.ts";
 import { coordinatorChild, coordinatorChildren, freeWorkerId, natsChild, workerChild, workersOf } from "../cluster/cluster-children.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
+import { provideContextKey } from "../cluster/context-key.ts";
 import { followMembers } from "../cluster/follow-members.ts";
 import { readJoiners } from "../cluster/joiners.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
@@ -34,6 +36,7 @@ export async function runSupervise(flags: { readonly dataDir: string }): Promise
   const before = readState(files.stateFile);
   if (before !== undefined && isAlive(before.supervisor))
     throw new TriadError("TRIAD_CLUSTER_RUNNING", `process ${before.supervisor.pid} already supervises ${files.dataDir}`);
+  provideContextKey(files.dataDir);
   outliveReaders(); // stdout is a file: a full disk must not end the supervisor
   const log = (line: string): void => data(`${new Date().toISOString()} ${line}`);
   // The handlers must be set before the state file names this process, because its readers may signal at once.

@@ -3,10 +3,12 @@
 import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
 import { leftOf, tightestBudget } from "../rules/state/budget.ts";
 import { isInCheck } from "../rules/state/check-state.ts";
+import { heardInput } from "../rules/state/input-records.ts";
 import { answersToJoin } from "../rules/state/joined-answer.ts";
 import { journalFor } from "../rules/state/journal.ts";
 import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
 import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records.ts";
+import { contextOf } from "../rules/state/runtime-context.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 import { paidInStep } from "../rules/state/usage.ts";
 import { userFactsAt } from "../rules/state/user-facts.ts";
@@ -40,8 +42,9 @@ export function dispatchOf(
   const { conversation } = view;
   const { effects, openEffects, undos } = journalFor(tx, id, step, member);
   const userFacts = userFactsAt(tx, task, step);
+  const runtimeContext = contextOf(tx, task);
   const body: DispatchBody = {
-    input: input.input,
+    input: heardInput(input),
     requires: member.requires,
     ...transcriptOf(member, view),
     ...endOfView(tx, view),
@@ -50,6 +53,7 @@ export function dispatchOf(
       transcript: () => lastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
     }),
     ...(task.user === undefined ? {} : { user: task.user }),
+    ...(runtimeContext === undefined ? {} : { runtimeContext }),
     ...(userFacts === undefined ? {} : { userFacts }),
     ...(input.files === undefined ? {} : { files: input.files }),
     ...(task.parent === undefined ? {} : { called: true as const }),
@@ -71,9 +75,18 @@ export function dispatchOf(
   return { head: { fence, task: id, step, member: k, attempt, start, alone, conversation: conversation.id, agent }, body };
 }
 
-function checkOf(task: TaskRecord, { observations, facts, history = [] }: InputRecord): Pick<DispatchBody, "check" | "checked"> {
+function checkOf(
+  task: TaskRecord,
+  { observations, facts, history = [] }: InputRecord,
+): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
   if (isInCheck(task)) return { check: { openedAt: task.openedAt, observations, facts, history } };
-  return task.check !== undefined && task.step?.n === 1 ? { checked: true } : {};
+  const checkedFor = task.check?.passedFor;
+  // Only an agent's first step asks.
+  const isFirst = task.rounds === undefined || task.handoffs > 0;
+  return {
+    ...(task.check !== undefined && task.step?.n === 1 ? { checked: true } : {}),
+    ...(checkedFor !== undefined && isFirst ? { checkedFor } : {}),
+  };
 }
 
 /** For a step that joins answers: the agents that gave them. The texts are in the transcript. */

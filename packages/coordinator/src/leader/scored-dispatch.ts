@@ -1,5 +1,6 @@
 /** What the step that computes a score is told about the scored task, beside the conversation. */
 import { calledName, type DispatchBody, hasOnlyAsked, isAgentsDeed, SCORED_CALLS_MAX, type ScoredDispatch } from "@triad/protocol";
+import { heardInput } from "../rules/state/input-records.ts";
 import type { EffectRecord, TaskRecord } from "../rules/state/records.ts";
 import type { StateReader } from "../rules/state/state-reader.ts";
 
@@ -21,7 +22,7 @@ export function scoredOf(tx: StateReader, { scores }: TaskRecord): Partial<Pick<
     costUsd: task.usage?.costUsd ?? 0,
     durationMs: Math.max(0, (task.endedAt ?? 0) - task.openedAt),
   };
-  return { input: tx.input(id)?.input ?? "", ...(user === undefined ? {} : { user }), variant: scores.name, scored };
+  return { input: heardInput(tx.input(id)), ...(user === undefined ? {} : { user }), variant: scores.name, scored };
 }
 
 /** Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are not among them. */

@@ -14,7 +14,7 @@ import { TaskStatus } from "./status.tsx";
 /** The latest events, shown at first. */
 export const EVENTS_SHOWN = 60;
 
-export function Round({ round: { text, calls, reply }, label }: { readonly round: RoundWords; readonly label: string }) {
+export function Round({ round: { text, calls, reply, remarks = [] }, label }: { readonly round: RoundWords; readonly label: string }) {
   return (
     <>
       {text === "" ? null : <LongText text={text} label={label} />}
@@ -32,6 +32,11 @@ export function Round({ round: { text, calls, reply }, label }: { readonly round
         </div>
       ))}
       {reply === undefined ? null : <p class="quiet">It was asked again: {reply}</p>}
+      {remarks.map((remark) => (
+        <p class="quiet" key={remark}>
+          {remark}
+        </p>
+      ))}
     </>
   );
 }

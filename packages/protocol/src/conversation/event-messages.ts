@@ -27,6 +27,14 @@ export interface SaidEvent {
   readonly messages?: string | undefined;
 }
 
+/** An event with its messages. */
+export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
+  readonly seq: number;
+  readonly task: string;
+  readonly step: number;
+  readonly messages: readonly ConversationMessage[];
+}
+
 /** The text of a `round` event. */
 export function roundText(messages: readonly ConversationMessage[], level: number): string {
   return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));

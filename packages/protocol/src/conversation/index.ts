@@ -8,12 +8,14 @@ export {
   REFUSED,
   releasedText,
   roundText,
+  type SaidEntry,
   TRANSFER,
 } from "./event-messages.ts";
 export { fileLine, filesIn, splitAtFiles, withFileLines } from "./file-lines.ts";
-export { type ConversationMessage, type MessagePart, outputOf, partsIn, textIn } from "./message.ts";
+export { leftOutParts } from "./left-out.ts";
+export { type ConversationMessage, type LeftOut, type MessagePart, outputOf, partsIn, textIn } from "./message.ts";
 export { note, type PromptMessage } from "./notes.ts";
-export { isShared, type Piece, piecesOf, type Reader, type SaidEntry, summaryOf } from "./prompt.ts";
-export { messagesOfRound, type ReleasedRound, type ReleasedText, releasedRound } from "./released-round.ts";
+export { isShared, type Piece, piecesOf, type Reader, summaryOf } from "./prompt.ts";
+export { messagesOfRound, type ReleasedRound, type ReleasedText, releasedRound, releasedSummary } from "./released-round.ts";
 export { isCompaction, ownForm } from "./round-forms.ts";
-export { openingOf, promptOf, type Selection, SUM_UP } from "./selection.ts";
+export { newestSummary, openingOf, promptOf, type Selection, SUM_UP } from "./selection.ts";

@@ -61,10 +61,37 @@ interface CustomPart extends FromProvider {
   readonly kind: string;
 }
 
+/** The events with these numbers. 0 stands for the summary and for what is remembered about the user. */
+export interface LeftOut {
+  readonly from: number;
+  readonly to: number;
+  /** `contents`: only calls stay, without their results. */
+  readonly what: "files" | "contents" | "all";
+}
+
+export interface SummaryPart {
+  readonly type: "summary";
+  readonly text: string;
+  /** The first event that it does not cover. */
+  readonly from: number;
+  /** The messages that it covers had several users. */
+  readonly isShared?: true;
+  /** The message of its task, and that message's files. The model gets them whole, also if the summary covers them. */
+  readonly request?: string;
+  readonly files?: readonly FileView[];
+  /** How many of the agent's rounds in that task it covers. */
+  readonly rounds?: number;
+}
+
 /** What Triad itself says. */
 export type TriadPart =
-  /** `from` is the first event that it does not cover. `isShared`: the messages that it covers had several users. */
-  | { readonly type: "summary"; readonly text: string; readonly from: number; readonly isShared?: true }
+  | SummaryPart
+  /** The model of this message has refused a request, for the reason `why`. It takes one without these events, and of at most so many tokens. */
+  | { readonly type: "left-out"; readonly events: readonly LeftOut[]; readonly tokens?: number; readonly why?: string }
+  /** So many rounds in a row have made no progress. `text` is what the model is told, if anything. */
+  | { readonly type: "repeated"; readonly count: number; readonly isCut?: true; readonly text?: string }
+  /** The agent's guardrails have read the task's message after a hand-off. With `text`, the agent gets that in its place. */
+  | { readonly type: "checked"; readonly text?: string }
   /** The answer before it could not be used, and the model was told this. */
   | { readonly type: "again"; readonly text: string }
   | { readonly type: "handoff"; readonly to: string }

@@ -5,23 +5,15 @@
  * - M2: The agent and the model that made a round get it back unchanged. All others get it without what only that provider can read.
  * - M3: Nobody but Triad can write the tag of a note.
  */
-import { CLUSTER_VOICE, type SaidEvent } from "./event-messages.ts";
+import { CLUSTER_VOICE, type SaidEntry } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
-import { type ConversationMessage, partsIn, type TriadPart, textIn } from "./message.ts";
+import { type LeftOutReader, marksOf, withoutLeftOut } from "./left-out.ts";
+import { type ConversationMessage, partsIn, type SummaryPart, type TriadPart, textIn } from "./message.ts";
 import { escaped, note, type PromptMessage } from "./notes.ts";
 import { foreignForm, ownForm } from "./round-forms.ts";
 
-/** An event with its messages. */
-export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
-  readonly seq: number;
-  readonly task: string;
-  readonly step: number;
-  readonly messages: readonly ConversationMessage[];
-}
-
-export interface Reader {
+export interface Reader extends LeftOutReader {
   readonly agent: string;
-  readonly model: string | undefined;
   /** The reader's task, if an agent has called it. */
   readonly called?: string | undefined;
   /** By the number of an event that is too long: how many characters of each text are shown. */
@@ -32,6 +24,8 @@ export interface Reader {
 export interface Piece {
   readonly seq: number;
   readonly messages: readonly PromptMessage[];
+  /** It differs from the stored event. */
+  readonly isChanged?: boolean;
 }
 
 const GOES_ON = note("The work on an earlier message goes on.");
@@ -39,18 +33,37 @@ const GOES_ON = note("The work on an earlier message goes on.");
 /** @param entries oldest first, from the first one that the newest summary does not cover */
 export function piecesOf(all: readonly SaidEntry[], reader: Reader): readonly Piece[] {
   const refused = new Set(all.flatMap((entry) => (endOf(entry) === "refused" ? [entry.task] : [])));
-  const entries = all.filter((entry) => !refused.has(entry.task) && summaryOf(entry) === undefined);
+  // Tools may have run before an agent's own guardrails refused the message.
+  const heard = all.filter((entry) => (!refused.has(entry.task) || entry.type === "round") && summaryOf(entry) === undefined);
+  const entries = withoutLeftOut(asChecked(heard, reader), marksOf(all, reader), reader.task);
+  const stored = entries === heard ? undefined : new Set(heard);
   const whole = {
     isShared: isShared(all),
     reasons: /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
   };
   const pieces = entries.flatMap((entry, i) => {
     const messages = shownOf(entry, entries[i - 1], entries[i + 1], reader, whole);
-    return messages.length === 0 ? [] : [{ seq: entry.seq, messages }];
+    return messages.length === 0 ? [] : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
   });
   // A retried task comes after the answer to a later message. Providers refuse a history that ends with an answer, or continue it.
   const last = entries.at(-1);
   return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [GOES_ON] }] : pieces;
+}
+
+/** With the messages as this agent's own guardrails have rewritten them. */
+function asChecked(entries: readonly SaidEntry[], { agent }: Reader): readonly SaidEntry[] {
+  const texts = new Map<string, string>();
+  for (const entry of entries) {
+    const part = lastPart(entry);
+    if (part?.type === "checked" && part.text !== undefined && entry.by === agent) texts.set(entry.task, part.text);
+  }
+  if (texts.size === 0) return entries;
+  return entries.map((entry) => {
+    const text = entry.type === "opened" ? texts.get(entry.task) : undefined;
+    if (text === undefined) return entry;
+    const messages = entry.messages.map((one) => ({ ...one, parts: [{ type: "text", text } as const, ...partsIn([one], "file")] }));
+    return { ...entry, messages };
+  });
 }
 
 const lastPart = ({ messages }: SaidEntry): ConversationMessage["parts"][number] | undefined => messages.at(-1)?.parts.at(-1);
@@ -60,7 +73,7 @@ function endOf(entry: SaidEntry | undefined): Extract<TriadPart, { type: "ended"
   return part?.type === "ended" ? part.how : undefined;
 }
 
-export function summaryOf(entry: SaidEntry): Extract<TriadPart, { type: "summary" }> | undefined {
+export function summaryOf(entry: SaidEntry): SummaryPart | undefined {
   const part = lastPart(entry);
   return part?.type === "summary" ? part : undefined;
 }
@@ -76,7 +89,8 @@ export function isShared(entries: readonly SaidEntry[]): boolean {
 }
 
 /** DeepSeek and others send their reasoning as a plain text, and then want that field in every earlier answer. */
-function reasonsInText({ messages: [said] }: SaidEntry, { model }: Reader): boolean {
+function reasonsInText({ messages }: SaidEntry, { model }: Reader): boolean {
+  const said = messages.find(({ role }) => role === "assistant");
   return (
     said?.model !== undefined &&
     said.model === model &&
@@ -101,7 +115,7 @@ function shownOf(
   whole: { readonly isShared: boolean; readonly reasons: boolean },
 ): readonly PromptMessage[] {
   const lengthMax = reader.cuts?.[entry.seq];
-  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${isSameStep(entry, next)} ${endOf(next)}`;
+  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${before && isOwn(before, reader)} ${isSameStep(entry, next)} ${endOf(next)}`;
   const known = forms.get(entry);
   if (known?.key === key) return known.messages;
   const cut = (text: string): string => within(text, lengthMax);
@@ -110,6 +124,7 @@ function shownOf(
   // An answer without a round is a plain text of its agent's only model.
   const isPlain = entry.type === "step" && entry.by === reader.agent && before !== undefined && !isSameStep(before, entry);
   if (whole.reasons && !isOwn(entry, reader) && !isPlain) messages = messages.map(withEmptyReasoning);
+  messages = [...messages, ...partsIn(entry.messages, "repeated").flatMap(({ text }) => (text === undefined ? [] : [note(text)]))];
   if (messages.length > 0 && before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE) messages = [GOES_ON, ...messages];
   forms.set(entry, { key, messages });
   return messages;
@@ -174,7 +189,8 @@ function ofOthers(
     return hasSpeakers ? [note(`The next message is from ${speaker}.`), said] : [said];
   }
   const isAnswer = type === "step" && endOf(next) === "completed";
-  if (isAnswer && before !== undefined && isSameStep(before, entry) && isOwn(before, reader)) return [];
+  const isInRound = before !== undefined && isSameStep(before, entry) && isOwn(before, reader) && before.messages.at(-1)?.role !== "tool";
+  if (isAnswer && isInRound) return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client has sent.
   if (isAnswer || (type === "observed" && (step > 0 || by === "assistant"))) return [{ role: "assistant", content: escaped(text) }];
   return [note(`${by} said: ${JSON.stringify(text)}`)];

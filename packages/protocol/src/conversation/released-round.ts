@@ -10,6 +10,7 @@ import {
   outputOf,
   partsIn,
   type ResultPart,
+  type SummaryPart,
   type ToolOutput,
   textIn,
 } from "./message.ts";
@@ -77,10 +78,18 @@ const isPlain = (part: MessagePart): boolean =>
   (part.type === "text" || (part.type === "tool-call" && part.providerExecuted !== true)) &&
   Object.keys(part.providerOptions ?? {}).length === 0;
 
+const QUOTED_LENGTH_MAX = 4_000;
+
+/** Level 3 quotes the beginning of the task's message in a summary's text. */
+export function releasedSummary({ text, request }: SummaryPart): string {
+  if (request === undefined) return text;
+  return `${text}\n\nWhen it was written, the work was on this message: ${JSON.stringify(request.slice(0, QUOTED_LENGTH_MAX).toWellFormed())}`;
+}
+
 /** For a cluster at level 3, and for requests that must stay as they were. Sources have no place in it. */
 export function releasedRound(messages: readonly ConversationMessage[]): ReleasedText {
   const [summary] = partsIn(messages, "summary");
-  if (summary !== undefined) return { from: summary.from, summary: summary.text };
+  if (summary !== undefined) return { from: summary.from, summary: releasedSummary(summary) };
   const said = messages.filter(({ role }) => role === "assistant");
   const told = partsIn(
     messages.filter(({ role }) => role === "tool"),

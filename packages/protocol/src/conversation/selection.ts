@@ -1,6 +1,10 @@
 /** Joins the pieces of a history to the messages of one request. A worker selects what fits, and records that selection. So the request can be shown later. */
-import { note, type PromptMessage } from "./notes.ts";
-import { type Piece, type Reader, within } from "./prompt.ts";
+import type { SaidEntry } from "./event-messages.ts";
+import { withFileLines } from "./file-lines.ts";
+import { marksOf } from "./left-out.ts";
+import type { SummaryPart } from "./message.ts";
+import { escaped, note, type PromptMessage } from "./notes.ts";
+import { type Piece, type Reader, summaryOf, within } from "./prompt.ts";
 
 /** What a request has of a conversation. */
 export interface Selection extends Reader {
@@ -11,6 +15,8 @@ export interface Selection extends Reader {
   readonly isCut?: true | undefined;
   /** Set if the model is asked for a summary: the first event that it does not cover. */
   readonly summaryUpTo?: number | undefined;
+  /** A summary has failed, so the model is asked for a short one. */
+  readonly isShort?: true | undefined;
 }
 
 const NOT_SHOWN = "Earlier messages are not shown.";
@@ -18,23 +24,36 @@ export const SUM_UP: string =
   "Sum up the conversation above for yourself, because you will no longer see it: what the user wants, what was done and found, " +
   "with all names, numbers and ids that may be needed again, and what is left to do. Write only the summary.";
 
-/** The notes before the events. @param known what is remembered about the user, in words */
-export function openingOf(
-  known: string | undefined,
-  summary: { readonly seq: number; readonly text: string } | undefined,
-  { cuts, isCut }: Pick<Selection, "cuts" | "isCut">,
-): readonly string[] {
-  return [known, summary && within(summary.text, cuts?.[summary.seq]), isCut && NOT_SHOWN].filter((text) => text !== undefined);
+const SHORTER = " Use at most 200 words, and call no tool.";
+
+/** The newest summary, with its event. */
+export function newestSummary(entries: readonly SaidEntry[]): (SummaryPart & Pick<SaidEntry, "seq" | "task">) | undefined {
+  const entry = entries.findLast((one) => summaryOf(one) !== undefined);
+  const part = entry && summaryOf(entry);
+  return part && { ...part, seq: entry.seq, task: entry.task };
+}
+
+/** What stands before the events. @param known what is remembered about the user, in words */
+export function openingOf(known: string | undefined, entries: readonly SaidEntry[], selection: Selection): readonly PromptMessage[] {
+  const summary = newestSummary(entries);
+  const isLeftOut = marksOf(entries, selection).some(({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0));
+  const lengthMax = summary && selection.cuts?.[summary.seq];
+  const notes = isLeftOut ? [] : [known, summary && within(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
+  const opening = notes.filter((text) => text !== undefined).map(note);
+  if (summary?.request === undefined || entries.some(({ type, task }) => type === "opened" && task === summary.task)) return opening;
+  if (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined)) return opening;
+  return [...opening, { role: "user", content: withFileLines(escaped(summary.request), summary.files) }];
 }
 
 /** A summary's request is the beginning of the last one, so the provider has cached it. */
 export function promptOf(
-  opening: readonly string[],
+  opening: readonly PromptMessage[],
   pieces: readonly Piece[],
-  { summaryUpTo }: Pick<Selection, "summaryUpTo">,
+  { summaryUpTo, isShort }: Pick<Selection, "summaryUpTo" | "isShort">,
 ): PromptMessage[] {
-  const shown = summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), { messages: [note(SUM_UP)] }];
-  return joined(withWholeCalls([...opening.map(note), ...shown.flatMap(({ messages }) => messages)]));
+  const order = { messages: [note(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
+  const shown = summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), order];
+  return joined(withWholeCalls([...opening, ...shown.flatMap(({ messages }) => messages)]));
 }
 
 /** Some providers refuse two user messages in a row, or a history that the user does not begin. */

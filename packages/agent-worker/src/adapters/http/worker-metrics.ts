@@ -48,6 +48,11 @@ export class PrometheusMetrics implements WorkerMetrics {
     "Cost of model calls in US dollars, by the prices that agents declare.",
     ["model"],
   );
+  private readonly reduced = this.counter(
+    "triad_model_reduced_requests_total",
+    "Requests that a model has answered with a part of the conversation left out, after it had refused the whole one or its summary had failed.",
+    ["model"],
+  );
   private readonly modelSeconds = this.histogram("triad_model_seconds", "Duration of a model call.", STEP_SECONDS, ["model", "outcome"]);
 
   private readonly labels: ReadonlySet<string>;
@@ -103,6 +108,7 @@ export class PrometheusMetrics implements WorkerMetrics {
     const { model } = call;
     this.modelTokens.inc({ model, direction: "in" }, call.tokensIn);
     this.modelTokens.inc({ model, direction: "out" }, call.tokensOut);
+    if (call.ok && call.isReduced === true) this.reduced.inc({ model });
     this.modelCost.inc({ model }, call.costUsd);
     this.modelSeconds.observe({ model, outcome: call.ok ? "ok" : "failed" }, call.seconds);
   }

@@ -20,7 +20,7 @@ export async function askModel({ label, sdk }: Model, asked: Asked, abortSignal:
       const system = options.instructions === undefined ? 0 : 1;
       const sent: CallOptions = {
         ...given,
-        ...(toolChoice === undefined ? {} : { toolChoice: { type: toolChoice } }),
+        ...(toolChoice === undefined ? {} : { toolChoice: typeof toolChoice === "string" ? { type: toolChoice } : toolChoice }),
         prompt: [...prompt.slice(0, system), ...ready, ...prompt.slice(system)],
         asked: () => asked,
       };

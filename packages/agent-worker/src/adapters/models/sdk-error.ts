@@ -3,7 +3,7 @@
  * attempt may help, and when the endpoint may be asked again.
  */
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
-import { APICallError } from "ai";
+import { APICallError, UnsupportedFunctionalityError } from "ai";
 import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
 import type { CutShort } from "../../model.ts";
 import { setKey } from "./declared-model.ts";
@@ -40,7 +40,9 @@ export function asModelError(endpoint: Endpoint, error: unknown, signal: AbortSi
   if (!isRefusal && !APICallError.isInstance(error)) {
     const problem = problemIn(sentBy(error));
     const status = problem?.status === undefined ? (mayHaveHappened(error) ? { status: null } : {}) : { status: problem.status };
-    return modelFailed(message, { ...status, retryable: problem?.retryable ?? true, ...partial }, cause);
+    // The provider's package has refused the request before it was sent.
+    const unsupported = UnsupportedFunctionalityError.isInstance(error) ? { isUnsupported: true } : {};
+    return modelFailed(message, { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial }, cause);
   }
   const headers = error.responseHeaders ?? {};
   const body = isRefusal ? "" : (error.responseBody ?? "");
@@ -134,6 +136,7 @@ interface FailureDetails {
   readonly retryable: boolean;
   readonly retryAfterMs?: number;
   readonly isPartial?: boolean;
+  readonly isUnsupported?: boolean;
   readonly cutShort?: CutShort;
 }
 

@@ -2,6 +2,7 @@
 import type { JSONObject, JSONSchema7 } from "@ai-sdk/provider";
 import { type ModelMessage, Output, type ToolSet } from "ai";
 import { closedSchema, isSchema } from "../../authoring/answer-schema.ts";
+import type { ToolChoice } from "../../authoring/instructed-agent.ts";
 import type { ModelRequest, ToolSpec } from "../../model.ts";
 import { messagesOf } from "../../models/round-messages.ts";
 import { WRAPPER } from "../../tools/typed-answer.ts";
@@ -11,7 +12,7 @@ interface CallOptions {
   readonly messages: ModelMessage[];
   readonly allowSystemInMessages: true;
   readonly tools?: ToolSet;
-  readonly toolChoice?: "none";
+  readonly toolChoice?: ToolChoice;
   readonly output?: ReturnType<typeof Output.text>;
   readonly instructions?: string;
   readonly temperature?: number;
@@ -24,12 +25,13 @@ interface CallOptions {
 
 export function optionsOf(request: ModelRequest): CallOptions {
   const { messages = [{ role: "user", content: request.prompt }], rounds = [] } = request;
+  const toolChoice = request.toolsOver === true ? "none" : request.toolChoice;
   return {
     messages: [...(messages as unknown as ModelMessage[]), ...rounds.flatMap(messagesOf)],
     allowSystemInMessages: true,
     ...(request.tools === undefined ? {} : { tools: toolSetOf(request.tools) }),
     // The tools stay declared, because some providers reject a history with calls of undeclared tools.
-    ...(request.toolsOver === true ? { toolChoice: "none" as const } : {}),
+    ...(toolChoice === undefined ? {} : { toolChoice }),
     ...outputOf(request.schema),
     ...(request.idempotencyKey === undefined ? {} : { headers: { "idempotency-key": request.idempotencyKey } }),
     ...(request.system === undefined ? {} : { instructions: request.system }),

@@ -175,6 +175,6 @@ function invalid(message: string): TriadError {
 }
 
 /** What only the loop and guardrails add to a step's result. See StepFinished. */
-export interface Extras extends Pick<StepFinished, "goesOn" | "refusal" | "dropped"> {
+export interface Extras extends Pick<StepFinished, "goesOn" | "refusal" | "dropped" | "rewritten"> {
   readonly round?: string;
 }

@@ -6,7 +6,10 @@ import type { SubmitRequest } from "./api.ts";
 export type OpenOrder = Omit<OpenTask, "type" | "task" | "conversation" | "key" | "requestDigest" | "assign">;
 
 /** A field that needs no conversion has the same name in the request and in the command, and is passed on here. */
-export function orderOf(request: Omit<SubmitRequest, "conversation" | "idempotencyKey">, embedding: Uint8Array | undefined): OpenOrder {
+export function orderOf(
+  request: Omit<SubmitRequest, "conversation" | "idempotencyKey" | "runtimeContext">,
+  embedding: Uint8Array | undefined,
+): OpenOrder {
   const { startAt, whenBusy, facts = {}, files = [], ...own } = request;
   return {
     ...{ observations: [], strategy: { kind: "single" }, maxTransitions: limits.MAX_TRANSITIONS_DEFAULT },

@@ -11,7 +11,6 @@ import {
   type SaidEntry,
   type Selection,
   type StoredBody,
-  summaryOf,
 } from "@triad/protocol";
 import type { EffectRecord } from "../../rules/state/records.ts";
 import { sentText } from "../../rules/state/sent-texts.ts";
@@ -29,7 +28,9 @@ export async function requestView(
   const [selected, ...digests] = request;
   const selection = JSON.parse(selected) as Selection;
   const [instructions = "", setup = "", known] = digests.map((digest) => sentText(state, digest));
-  const { settings = {}, tools = [] } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
+  const { settings = {}, tools = [], messages: own } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
+  // Those of `prepareStep` don't follow from the transcript.
+  if (own !== undefined) return { instructions, tools, settings, messages: own };
   const entries: SaidEntry[] = [];
   const pace = new Pace();
   for (let seq = selection.from; seq <= selection.to; seq++) {
@@ -39,9 +40,6 @@ export async function requestView(
     entries.push({ ...event, messages: messagesOf({ ...event, text }) });
     if (pace.took(text.length)) await pace.rest();
   }
-  const summary = entries
-    .flatMap((entry) => (summaryOf(entry) === undefined ? [] : [{ seq: entry.seq, text: summaryOf(entry)?.text ?? "" }]))
-    .at(-1);
-  const messages = promptOf(openingOf(known, summary, selection), piecesOf(entries, selection), selection);
+  const messages = promptOf(openingOf(known, entries, selection), piecesOf(entries, selection), selection);
   return { instructions, tools, settings, messages: messages as unknown as Json[] };
 }

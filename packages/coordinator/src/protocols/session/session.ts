@@ -13,6 +13,7 @@ import {
 } from "@triad/protocol";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
+import { contextOfCaller } from "../../api/http/context-header.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { wordOf } from "../../api/http/routes/effect-routes.ts";
 import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
@@ -96,7 +97,7 @@ export class Session {
     const refusal = submitRefusal(order);
     if (refusal !== undefined) throw refusal;
     const from = { space: this.caller.space, history, ...(sender === undefined ? {} : { sender }) };
-    const { task } = await commands.submit(inSpaceOf(this.caller, order), from);
+    const { task } = await commands.submit({ ...inSpaceOf(this.caller, order), ...contextOfCaller(this.caller) }, from);
     await reads.current();
     return task;
   }
@@ -155,7 +156,14 @@ export class Session {
     const given = effectBodySchema.safeParse(typeof value === "string" ? { answer: value } : { done: value });
     if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;
     try {
-      await this.ports.commands.resolveEffect(task, place, wordOf(given.data), request, this.caller.who);
+      await this.ports.commands.resolveEffect(
+        task,
+        place,
+        wordOf(given.data),
+        request,
+        this.caller.who,
+        contextOfCaller(this.caller).runtimeContext,
+      );
     } catch (error) {
       if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return error.message;
       // Somebody else has answered. The caller sees what came of it.

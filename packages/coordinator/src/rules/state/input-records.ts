@@ -1,5 +1,5 @@
 /** Record types for the request of a task, and for its check. The other record types are in records.ts. */
-import type { EarlierMessage, FactsDelta, FileView, Heard } from "@triad/protocol";
+import type { EarlierMessage, FactsDelta, FileView, Heard, Rewritten } from "@triad/protocol";
 
 /** The contents of the request. Separate from the task, because the task record is rewritten by every step. */
 export interface InputRecord {
@@ -13,6 +13,17 @@ export interface InputRecord {
   readonly history?: readonly EarlierMessage[];
   /** The places of the observations that the check has kept out of the conversation. Their files are no longer in `files`. */
   readonly dropped?: readonly number[];
+  /** What guardrails have made of `input` and of observations. Only views of the task show the originals. */
+  readonly rewritten?: Rewritten;
+}
+
+/** The task's message as agents get it. */
+export const heardInput = (record: InputRecord | undefined): string =>
+  record?.rewritten?.find(({ observation }) => observation === undefined)?.text ?? record?.input ?? "";
+
+/** See runtime-context.ts. */
+export interface SealedRecord {
+  readonly sealed: string;
 }
 
 /** See message-check.ts. */
@@ -24,4 +35,6 @@ export interface CheckRecord {
   /** The agent whose model the guardrails use, and the last event that they see. Absent until the check has begun. */
   readonly agent?: string;
   readonly sees?: number;
+  /** The agent whose own guardrails the message has passed too. */
+  readonly passedFor?: string;
 }

@@ -174,6 +174,7 @@ export const keys = {
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
   /** The instructions or the tools of requests, and how many effects refer to them. */
+  runtimeContext: (task: string): string => `sealed/${task}`,
   sentText: (digest: string): string => `sent/${digest}`,
   sentUses: (digest: string): string => `sentuses/${digest}`,
   conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,

@@ -27,10 +27,15 @@ export function finishCheck(app: Application, task: TaskRecord & { readonly step
   }
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
-  const { dropped = [], facts } = command;
-  if (dropped.length + Object.keys(facts).length > 0)
-    app.tx.put(keys.input(task.id), { ...without(input, dropped), facts: { ...input.facts, ...facts } });
-  admit(app, task, { ...paid, check: { ...task.check, state: "passed" } }, command.assign);
+  const { dropped = [], facts, rewritten } = command;
+  if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
+    app.tx.put(keys.input(task.id), { ...without(input, dropped), facts: { ...input.facts, ...facts }, ...(rewritten && { rewritten }) });
+  admit(
+    app,
+    task,
+    { ...paid, check: { ...task.check, state: "passed", ...(member.agent === null ? {} : { passedFor: member.agent }) } },
+    command.assign,
+  );
 }
 
 /** The refused messages of a history go, and with them their files and the answers that they got. */

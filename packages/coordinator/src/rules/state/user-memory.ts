@@ -6,6 +6,7 @@ import { type CommandResult, type Exchange, type ForgetUser, limits, type SetUse
 import { type Application, ok, refused } from "./application.ts";
 import { listExpiry, unlistExpiry } from "./expiries.ts";
 import { factBytes } from "./facts.ts";
+import { heardInput } from "./input-records.ts";
 import { keys } from "./keys.ts";
 import { provenRetention, retentionAtLeast } from "./memory-retention.ts";
 import type { TaskRecord } from "./records.ts";
@@ -122,7 +123,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
   const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
   const user = touched(app, person, task);
   const { id, conversation, output } = task;
-  const texts = { input: cut(app.tx.input(id)?.input ?? ""), output: cut(typeof output === "string" ? output : (output?.head ?? "")) };
+  const texts = { input: cut(heardInput(app.tx.input(id))), output: cut(typeof output === "string" ? output : (output?.head ?? "")) };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
   putTrace(app, conversation, person, exchange.n, true);

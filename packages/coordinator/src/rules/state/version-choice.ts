@@ -7,6 +7,7 @@ import { type AgentManifest, limits } from "@triad/protocol";
 import { canCheck, isInCheck } from "./check-state.ts";
 import { keys } from "./keys.ts";
 import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, TeamRecord, WorkerRecord } from "./records.ts";
+import { contextOf } from "./runtime-context.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** The version that a worker runs. If the worker did not report it, a version with the same declarations. */
@@ -116,9 +117,9 @@ export interface Sides {
  * steps. A version that is being tried with a share of the tasks does not get more of them because the other version is busy.
  */
 export function sidesFor(tx: StateReader, agent: string, task: TaskRecord, member: Member | undefined): Sides {
-  // A worker of level 3 knows no checks, and can't read a round that is stored as messages.
+  // A worker of level 3 knows no checks, and can read neither a round that is stored as messages nor a `runtimeContext`.
   const isAble = (worker: WorkerRecord): boolean =>
-    canCheck(worker) || !(isInCheck(task) || tx.conversation(task.conversation)?.hasMessages);
+    canCheck(worker) || !(isInCheck(task) || tx.conversation(task.conversation)?.hasMessages || contextOf(tx, task) !== undefined);
   const up = tx.workers().filter((worker) => worker.state === "up" && isAble(worker));
   const rollout = tx.rollout();
   if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current)) return { own: up, others: [] };

@@ -1,7 +1,9 @@
 /** Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded with the first request, because most clusters don't use it. */
+
 import { limits, type Right, TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
+import { withContextOf } from "../context-header.ts";
 import { sendError } from "../error-answers.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { EventStreamOptions } from "../event-stream.ts";
@@ -128,6 +130,7 @@ export function registerProtocolRoutes(
       handler: async (request, reply) => {
         const operation = (await open()).operations[operationId];
         if (operation === undefined) throw new Error(`the adapter ${adapter} lacks ${operationId}`);
+        request.caller = withContextOf(request.headers, request.caller);
         const { signal, release } = held.hold(reply.raw);
         // Noted at once, because a stream breaks its connection off after an abort for any reason.
         let hasLeft = reply.raw.destroyed;

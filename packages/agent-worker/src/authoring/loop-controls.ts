@@ -1,0 +1,63 @@
+/** Types of the hooks with which an author steers the loop. They have the names of the AI SDK. */
+import type { AgentName } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import type { ModelSettings, Situation, ToolChoice } from "./instructed-agent.ts";
+import type { AnswerSchema, AnyModel } from "./turn.ts";
+
+export interface StepCall {
+  readonly toolCallId: string;
+  readonly toolName: string;
+  readonly input: unknown;
+}
+
+/** One round, like a step of the AI SDK. A round that a summary covers is empty. */
+export interface LoopStep {
+  readonly text: string;
+  readonly toolCalls: readonly StepCall[];
+  /** Of the calls that have succeeded. */
+  readonly toolResults: readonly (StepCall & { readonly output: unknown })[];
+  /** All parts. A call that has failed or was refused has one of the type `tool-error`. */
+  readonly content: readonly { readonly type: string; readonly text?: string; readonly toolName?: string; readonly error?: unknown }[];
+}
+
+export interface StepSituation extends Situation {
+  /** From 0. It counts the agent's rounds since it got the task. */
+  readonly stepNumber: number;
+  readonly steps: readonly LoopStep[];
+  /** What the model is about to get. */
+  readonly instructions: string;
+  readonly messages: ModelMessage[];
+}
+
+type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
+
+/** It holds for one request. */
+export interface StepChanges extends Optional<ModelSettings> {
+  /** One of the agent's list. It is asked first. */
+  readonly model?: AnyModel | undefined;
+  readonly toolChoice?: ToolChoice | undefined;
+  /** The model gets only these tools. Hand-offs and calls are tools too: `transfer_to_NAME` and `ask_NAME`. */
+  readonly activeTools?: readonly string[] | undefined;
+  /** The same as `outputTokensMax`. */
+  readonly maxOutputTokens?: number | undefined;
+  readonly instructions?: string | undefined;
+  readonly messages?: readonly ModelMessage[] | undefined;
+}
+
+export type PrepareStep = (situation: StepSituation) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
+
+/** Declared as a method, so that the conditions of the AI SDK fit. */
+export type StopCondition = { met(run: { readonly steps: readonly LoopStep[] }): boolean | PromiseLike<boolean> }["met"];
+
+export interface LoopHooks {
+  /** Changes the request of a round: its model, tools, instructions, messages or settings. */
+  readonly prepareStep?: PrepareStep;
+  /** Ends the task after a round, such as `hasToolCall("reply")` of the AI SDK. That call's result is the task's output. */
+  readonly stopWhen?: StopCondition | readonly StopCondition[];
+}
+
+/** A hand-off for which the model must give an input. The next agent reads it. */
+export interface Handoff {
+  readonly to: AgentName;
+  readonly inputSchema?: AnswerSchema<unknown>;
+}

@@ -1,0 +1,48 @@
+/** Finds rounds that make no progress: those that were cut off, and those whose calls and results equal an earlier round's of the task. */
+import { hash } from "node:crypto";
+import { type ConversationMessage, type MessagePart, partsIn, summaryOf } from "@triad/protocol";
+import type { History } from "./history.ts";
+
+type Repeated = Extract<MessagePart, { type: "repeated" }>;
+
+const TOLD_AFTER = 3;
+/** Such a round never helps, so it needs no option. */
+const CUTS_MAX = 5;
+
+const signatures = new WeakMap<object, string>();
+
+/** The order of parallel calls does not count. */
+function signatureOf(messages: readonly ConversationMessage[]): string {
+  const known = signatures.get(messages);
+  if (known !== undefined) return known;
+  const results = partsIn(messages, "tool-result");
+  const calls = partsIn(messages, "tool-call").map(({ toolCallId, toolName, input }) =>
+    JSON.stringify([toolName, input, results.find((result) => result.toolCallId === toolCallId)?.output]),
+  );
+  const signature = hash("sha256", calls.sort().join(), "base64");
+  signatures.set(messages, signature);
+  return signature;
+}
+
+/** Says how many of the task's latest rounds have made no progress. */
+export function lastRepeats({ entries }: History, task: string): Repeated | undefined {
+  const last = entries.findLast((entry) => entry.task === task && entry.type === "round" && summaryOf(entry) === undefined);
+  return partsIn(last?.messages ?? [], "repeated")[0];
+}
+
+export const isStuck = (last: Repeated | undefined, repeatsMax: number = Number.POSITIVE_INFINITY): boolean =>
+  last !== undefined && last.count >= Math.min(repeatsMax, last.isCut === true ? CUTS_MAX : repeatsMax);
+
+/** Undefined if the round has made progress. */
+export function repeatsOf(round: readonly ConversationMessage[], isCut: boolean, history: History, task: string): Repeated | undefined {
+  const signature = signatureOf(round);
+  if (
+    !isCut &&
+    !history.entries.some((entry) => entry.task === task && entry.type === "round" && signatureOf(entry.messages) === signature)
+  )
+    return undefined;
+  const count = (lastRepeats(history, task)?.count ?? 0) + 1;
+  const what = isCut ? "were cut off at the output limit, or repeated earlier ones" : "repeated earlier calls, with the same results";
+  const text = `The last ${count} rounds ${what}. Unless you wait for a change, try something else, or answer the user.`;
+  return { type: "repeated", count, ...(isCut ? { isCut } : {}), ...(count < TOLD_AFTER ? {} : { text }) };
+}

@@ -1,0 +1,30 @@
+/** The `runtimeContext` of a request in another protocol. It comes in a header, because a page may have written the body. */
+import type { IncomingHttpHeaders } from "node:http";
+import { unescape as unescapeUrl } from "node:querystring";
+import { parsedJson, type RuntimeContext, TriadError } from "@triad/protocol";
+import type { Caller } from "../access/guard.ts";
+import { runtimeContext } from "./shapes/requests.ts";
+
+const HEADER = "triad-runtime-context";
+/** Not a field of the caller, so that nothing logs it by mistake. */
+const contexts = new WeakMap<Caller, RuntimeContext>();
+
+/** @throws TriadError TRIAD_BAD_REQUEST */
+export function withContextOf(headers: IncomingHttpHeaders, caller: Caller): Caller {
+  const header = headers[HEADER];
+  if (header === undefined) return caller;
+  const read = runtimeContext.safeParse(parsedJson(unescapeUrl(String(header))));
+  if (!read.success)
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `The header ${HEADER} must be an object as percent-encoded JSON: ${read.error.issues[0]?.message}`,
+    );
+  const own = { ...caller };
+  contexts.set(own, read.data);
+  return own;
+}
+
+export function contextOfCaller(caller: Caller): { readonly runtimeContext?: RuntimeContext } {
+  const context = contexts.get(caller);
+  return context === undefined ? {} : { runtimeContext: context };
+}

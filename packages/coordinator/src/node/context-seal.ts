@@ -1,0 +1,19 @@
+/** Encrypts the `runtimeContext` of a request. protocol/src/runtime-context.ts has the format. */
+import { createCipheriv, hash, randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { CONTEXT_CIPHER, contextSecret, type RuntimeContext } from "@triad/protocol";
+
+let key: Buffer | undefined;
+
+/** @throws TriadError TRIAD_CONTEXT_KEY */
+export function sealContext(context: RuntimeContext): string {
+  key ??= hash(
+    "sha256",
+    contextSecret(process.env, (file) => readFileSync(file, "utf8")),
+    "buffer",
+  );
+  const nonce = randomBytes(CONTEXT_CIPHER.nonceBytes);
+  const cipher = createCipheriv(CONTEXT_CIPHER.name, key, nonce);
+  const sealed = [cipher.update(JSON.stringify(context)), cipher.final()];
+  return Buffer.concat([nonce, cipher.getAuthTag(), ...sealed]).toString("base64");
+}
