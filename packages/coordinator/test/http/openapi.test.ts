@@ -100,6 +100,7 @@ test("/openapi.json lists every field of a submitted task, and allows no others"
     "whenBusy",
     "user",
     "files",
+    "runtimeContext",
   ];
   expect(Object.keys(schema.properties as object).sort()).toEqual(fields.sort());
 });
