@@ -33,6 +33,12 @@ export function lastRepeats({ entries }: History, task: string): Repeated | unde
 export const isStuck = (last: Repeated | undefined, repeatsMax: number = Number.POSITIVE_INFINITY): boolean =>
   last !== undefined && last.count >= Math.min(repeatsMax, last.isCut === true ? CUTS_MAX : repeatsMax);
 
+/** A provider's tool, such as its code execution, makes the calls. A note would end that tool's run. */
+function isInProvidersTool(messages: readonly ConversationMessage[]): boolean {
+  const ended = new Set(partsIn(messages, "tool-result").map(({ toolCallId }) => toolCallId));
+  return partsIn(messages, "tool-call").some(({ providerExecuted, toolCallId }) => providerExecuted === true && !ended.has(toolCallId));
+}
+
 /** Undefined if the round has made progress. */
 export function repeatsOf(round: readonly ConversationMessage[], isCut: boolean, history: History, task: string): Repeated | undefined {
   const signature = signatureOf(round);
@@ -41,6 +47,7 @@ export function repeatsOf(round: readonly ConversationMessage[], isCut: boolean,
     !history.entries.some((entry) => entry.task === task && entry.type === "round" && signatureOf(entry.messages) === signature)
   )
     return undefined;
+  if (isInProvidersTool([...history.entries.flatMap((entry) => (entry.task === task ? entry.messages : [])), ...round])) return undefined;
   const count = (lastRepeats(history, task)?.count ?? 0) + 1;
   const what = isCut ? "were cut off at the output limit, or repeated earlier ones" : "repeated earlier calls, with the same results";
   const text = `The last ${count} rounds ${what}. Unless you wait for a change, try something else, or answer the user.`;

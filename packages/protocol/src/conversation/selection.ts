@@ -75,6 +75,7 @@ function joined(messages: readonly PromptMessage[]): PromptMessage[] {
  */
 function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
   const open = new Map<string | undefined, object>();
+  const answered = new Set<string | undefined>();
   const unmatched = new Set<object>();
   for (const { role, content } of messages) {
     const parts = typeof content === "string" || role === "tool" ? [] : content;
@@ -85,7 +86,9 @@ function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMess
     }
     for (const part of parts) {
       if (part.type === "tool-call" && part.providerExecuted === true) open.set(part.toolCallId, part);
-      else if (part.type === "tool-result" && !open.delete(part.toolCallId)) unmatched.add(part);
+      else if (part.type === "tool-result" && open.delete(part.toolCallId)) answered.add(part.toolCallId);
+      // A call may have several results, such as a partial picture and the whole one.
+      else if (part.type === "tool-result" && !answered.has(part.toolCallId)) unmatched.add(part);
     }
   }
   if (unmatched.size === 0) return messages;
