@@ -1,5 +1,5 @@
 /**
- * Chooses what to ask a model that has refused a request. Pure. The same request would be refused again, and so would that of every later message. So each try
+ * Chooses what to ask a model that has refused a request. The same request would be refused again, and so would that of every later message. So each try
  * has less, and the first that works is remembered with its round.
  */
 import { type LeftOut, messageOf, TriadError } from "@triad/protocol";
