@@ -162,7 +162,14 @@ describe("every route", () => {
     const weaker = routes.filter((route) => route["x-in-spaces"] === false && route["x-right"] !== "operate");
     expect(weaker.map(({ method, path }) => `${method} ${path}`).sort()).toEqual([
       ...["GET /metrics", "GET /v1/agents", "GET /v1/agents/{id}", "GET /v1/agents/{id}/history", "GET /v1/cluster"],
-      ...["GET /v1/coordinators", "GET /v1/history", "GET /v1/metrics/targets", "GET /v1/variants", "GET /v1/versions", "POST /v1/routing/explain"],
+      ...[
+        "GET /v1/coordinators",
+        "GET /v1/history",
+        "GET /v1/metrics/targets",
+        "GET /v1/variants",
+        "GET /v1/versions",
+        "POST /v1/routing/explain",
+      ],
     ]);
   });
 

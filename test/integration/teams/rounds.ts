@@ -19,7 +19,9 @@ function answerTo(prompt: Prompt): Said {
   const own = texts.map((text) => text.replaceAll(/<triad>.*?<\/triad>/gs, "").trim());
   const heard = own.flatMap((text) => text.split(/\n+/)).filter((text) => text !== "");
   const at = own.findLastIndex((text) => text !== "");
-  const results = parts.slice(at + 1).flatMap(({ part }) => (part.type === "tool-result" && !part.toolName.startsWith("transfer_to_") ? [JSON.stringify(part.output)] : []));
+  const results = parts
+    .slice(at + 1)
+    .flatMap(({ part }) => (part.type === "tool-result" && !part.toolName.startsWith("transfer_to_") ? [JSON.stringify(part.output)] : []));
   const agent = String(prompt[0]?.content).split(/\W/)[2] ?? "";
   const [word, rest = ""] = (heard.at(-1) ?? "").split(" ");
   if (agent === "counter") return results.at(-1)?.includes("enough") === true ? ["Counted."] : ["", "count"];
