@@ -1,7 +1,7 @@
 /** A model is a `LanguageModelV4` of the AI SDK. A request and an answer have their own forms too, because the log stores them and the scripts of tests get them. */
 
 import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
-import { type Json, TriadError } from "@triad/protocol";
+import { type FileView, type Json, TriadError } from "@triad/protocol";
 import type { ModelSettings, ToolChoice } from "./authoring/instructed-agent.ts";
 import type { TokenCounts } from "./authoring/price.ts";
 
@@ -76,6 +76,8 @@ export interface ModelAnswer extends TokenCounts {
   readonly isPaused?: true;
   /** Absent if the model finished its answer. */
   readonly cutShort?: CutShort;
+  /** Set if it calls Triad's own `read_file`: the files of its request. */
+  readonly readable?: readonly FileView[];
 }
 
 /** Why the answer is incomplete: it reached the token limit, or the provider withheld the rest. */
@@ -97,6 +99,8 @@ export interface Model {
   readonly embed?: Embed;
   /** It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut by `shownResults`. */
   readonly findsByResults?: true;
+  /** Its adapter adds the files that a request names. */
+  readonly seesFiles?: true;
 }
 
 /** What Triad asks a model. */

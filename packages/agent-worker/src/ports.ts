@@ -28,6 +28,7 @@ import type {
 } from "@triad/protocol";
 import type { Extras } from "./authoring/results/step-result.ts";
 import type { McpServer, Tool } from "./authoring/turn.ts";
+import type { Conversion, Converted } from "./files/conversion.ts";
 import type { Asked, Model, ModelAnswer } from "./model.ts";
 
 /** A connection to an MCP server. It opens on the first request. */
@@ -47,6 +48,7 @@ export interface SdkPorts {
   /** @throws TriadError TRIAD_STEP_INVALID */
   mcp(server: McpServer): Promise<McpLink>;
   a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
+  convert(conversion: Conversion): Promise<Converted>;
 }
 
 /** An agent elsewhere. Each method rejects with TRIAD_CALL_FAILED. */

@@ -93,6 +93,7 @@ async function orderOf(
     ...{ released, holdsNotes: true, ...(isAuthors ? {} : { isBuilt: true }) },
     stream: streams(ports) && !isSummary,
     isReduced: (plan.less?.events.length ?? 0) > 0,
+    isLast: isSummary || plan.isLast === true,
     recorded: { ...plan, ...about },
     check: isSummary ? checkSummary : checkAnswer,
     finish: (given) => withStoredFiles(isSummary ? given : withoutNotes(given), ports),

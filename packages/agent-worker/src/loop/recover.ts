@@ -19,7 +19,7 @@ interface Tried extends Refusal {
 }
 
 const REFUSED: ReadonlySet<unknown> = new Set([400, 413, 422]);
-const TOO_LONG =
+export const TOO_LONG: RegExp =
   /context.(?:length|window|size|limit)|(?:prompt|input) is too long|too many (?:\w+ )?tokens|token count|maximum prompt length/i;
 const LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
 const WHY_LENGTH_MAX = 300;

@@ -22,6 +22,7 @@ import type { StepResult, Tool } from "../authoring/turn.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { ToolCall, ToolRound } from "../model.ts";
 import { cutShortNote } from "../models/early-end.ts";
+import { withReader } from "../models/file-reader.ts";
 import { toldRound } from "../models/tool-results.ts";
 import { roundOf, type ToolEnd, useTool } from "../models/use-tool.ts";
 import { readAnswer } from "../tools/typed-answer.ts";
@@ -65,7 +66,7 @@ export async function round(ports: RoundPorts): Promise<StepResult> {
     case "summary":
       return goOn(ports, await summaryOf(answer, next.from, ports), "summary");
     case "tools":
-      return useTools(answer, next.calls, tools, idOf, ports);
+      return useTools(answer, next.calls, withReader(tools, answer, generation.files), idOf, ports);
     case "resume":
       return goOn(ports, messagesOf(answer, ports));
     case "again":

@@ -8,7 +8,7 @@ import type { ModelCall } from "../ports.ts";
 import type { ToolPorts } from "../tools/tool-call.ts";
 import { CallMeter } from "./call-meter.ts";
 import { type OverloadPorts, waitOutOverload } from "./overload-wait.ts";
-import { type ShownFiles, shownFiles } from "./shown-files.ts";
+import { type ReadableFiles, type ShownFiles, shownFiles } from "./shown-files.ts";
 
 export interface Spent {
   readonly tokensIn: number;
@@ -19,6 +19,7 @@ export interface Spent {
 export interface ModelPorts extends OverloadPorts, ToolPorts {
   readonly price: Price;
   readonly wholeFile: ShownFiles["whole"];
+  readonly files: ReadableFiles & Pick<ShownFiles, "reader">;
   /** Whether the log identifies a call by the digests of its parts. If not, an earlier release began the step or may go on with it. */
   readonly identifiesByParts: boolean;
   /** What is left of the task's budget at this moment. Undefined if there is no budget. */
@@ -83,7 +84,7 @@ export async function askCounted<T extends Written>(
       ports.modelCalled({ model: label, ok, ...spent, seconds: (ports.nowMs() - startedAtMs) / 1000 });
     const meter = new CallMeter();
     try {
-      const given = await shownFiles.run({ whole: ports.wholeFile, warn: ports.warn }, ask, meter);
+      const given = await shownFiles.run({ ...ports.files, whole: ports.wholeFile, warn: ports.warn }, ask, meter);
       const isUntold = given.tokensIn + given.tokensOut === 0 && !isFree(ports.price);
       const answer = isUntold ? { ...given, ...meter.estimate([given.text, given.calls, given.content]) } : given;
       const { tokensIn, tokensOut } = answer;

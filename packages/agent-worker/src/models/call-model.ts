@@ -10,7 +10,10 @@ import { recordedCall } from "../tools/tool-input.ts";
 import { askCounted } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { checkSaid, hasFile } from "./early-end.ts";
+import { isReader, READ_FILE, readableIn, withReader } from "./file-reader.ts";
+import { toolSpecs } from "./generate-options.ts";
 import { firstAnswer, type ListPorts } from "./model-list.ts";
+import type { ShownFiles } from "./shown-files.ts";
 
 export interface GenerationPorts extends ListPorts {
   /** The first of `models`. */
@@ -36,13 +39,15 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly check?: ((answer: ModelAnswer, model: string | undefined) => void) | undefined;
   /** The request lacks something, because the whole one was refused. */
   readonly isReduced?: boolean;
+  /** No further round may follow, so the model can't use a tool. */
+  readonly isLast?: boolean;
   /** Changes the answer before it is recorded. */
   readonly finish?: (answer: ModelAnswer) => Promise<ModelAnswer>;
 }
 
 /** Returns the answer as JSON, because people read it in the log. @param askedOf what to ask a model of the agent's list */
 export function callModel(
-  tools: Readonly<Record<string, Tool>>,
+  own: Readonly<Record<string, Tool>>,
   given: GenerationPorts,
   askedOf: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
 ): Promise<Json> {
@@ -51,7 +56,7 @@ export function callModel(
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const order = await askedOf(declared, model);
+      const { order, tools, reader, readable } = offered(await askedOf(declared, model), own, model, given);
       const { request, stream, recorded, finish, isReduced = false } = order;
       const emit = (text: string): void => {
         if (!stream) return;
@@ -68,7 +73,7 @@ export function callModel(
         return { ...answer, text: withoutThoughts(answer.text) };
       };
       const modelCalled: typeof ports.modelCalled = (call) => ports.modelCalled(isReduced ? { ...call, isReduced } : call);
-      const counted = await askCounted(model.label, ask, { ...ports, modelCalled }, declared);
+      const counted = await askCounted(model.label, ask, { ...ports, modelCalled, files: { ...ports.files, reader } }, declared);
       try {
         order.check?.(counted, declared);
         if (!isLast && isEmpty(counted)) checkSaid(counted, declared, request.outputTokensMax);
@@ -83,6 +88,7 @@ export function callModel(
       const said = {
         ...answer,
         ...recorded,
+        ...(readable !== undefined && calls?.some(({ name }) => name === READ_FILE) === true ? { readable } : {}),
         ...(stream ? { streamed: true } : {}),
         ...(declared === given.declared ? {} : { fallback: declared }),
       };
@@ -93,6 +99,25 @@ export function callModel(
       arrived();
     }
   });
+}
+
+interface Offered extends Pick<ModelAnswer, "readable">, Pick<ShownFiles, "reader"> {
+  readonly order: ModelOrder;
+  readonly tools: Readonly<Record<string, Tool>>;
+}
+
+/** Adds `read_file` to a request whose files may be cut, unless the author has a tool of that name. */
+function offered(order: ModelOrder, tools: Offered["tools"], { seesFiles }: Model, { files }: GenerationPorts): Offered {
+  const { request, isLast } = order;
+  if (Object.hasOwn(tools, READ_FILE)) {
+    const isActive = isReader(tools[READ_FILE]) && request.tools?.some(({ name }) => name === READ_FILE) === true;
+    return { order, tools, reader: isActive ? "always" : undefined };
+  }
+  const readable = seesFiles === true ? readableIn(request) : [];
+  if (readable.length === 0 || (isLast === true && request.tools === undefined)) return { order, tools };
+  const added = withReader({}, { readable }, files);
+  const more = { tools: [...(request.tools ?? []), ...toolSpecs(added)] };
+  return { order: { ...order, request: { ...request, ...more } }, tools: { ...tools, ...added }, reader: "ifCut", readable };
 }
 
 /** Thoughts alone are no answer. */

@@ -13,6 +13,7 @@ import { askedFor, readAnswer } from "../tools/typed-answer.ts";
 import type { Spent } from "./ask-model.ts";
 import { callModel, type GenerationPorts } from "./call-model.ts";
 import { checkSaid, withheld } from "./early-end.ts";
+import { withReader } from "./file-reader.ts";
 import { checkOptions, toolSpecs } from "./generate-options.ts";
 import { beginningAt } from "./model-list.ts";
 import { type RoundRequest, RoundRequests } from "./round-requests.ts";
@@ -83,15 +84,16 @@ class Generation {
   }
 
   private async ask(toolsOver: boolean): Promise<Answer> {
-    const answer = await askOnce(this.requests.next(toolsOver), this.options, this.ports);
+    const answer = await askOnce(this.requests.next(toolsOver), this.roundsLeft <= 1, this.options, this.ports);
     this.spent.tokensIn += answer.tokensIn;
     this.spent.tokensOut += answer.tokensOut;
     this.spent.costUsd += answer.costUsd;
     return answer;
   }
 
-  private async useTools({ text, parts }: Answer, calls: readonly ToolCall[]): Promise<void> {
-    const { tools = {} } = this.options;
+  private async useTools(answer: Answer, calls: readonly ToolCall[]): Promise<void> {
+    const { text, parts } = answer;
+    const tools = withReader(this.options.tools ?? {}, answer, this.ports.files);
     const ends = await Promise.all(calls.map((call) => useTool(call, tools, { onDoubt: this.options.onDoubt }, this.ports)));
     this.toolCalls.push(...ends.map(({ call }) => call));
     await this.requests.add({ text, calls, ...roundOf(ends), ...(parts === undefined ? {} : { parts }) });
@@ -139,7 +141,12 @@ async function refusalOf(generated: Generated, { check }: GenerateOptions): Prom
   }
 }
 
-async function askOnce({ call, requestFor }: RoundRequest, options: GenerateOptions, ports: GenerationPorts): Promise<Answer> {
+async function askOnce(
+  { call, requestFor }: RoundRequest,
+  isLast: boolean,
+  options: GenerateOptions,
+  ports: GenerationPorts,
+): Promise<Answer> {
   const stream = options.stream === true && !ports.holdsText;
   let isCalled = false;
   const setupOf = (): Promise<string | undefined> => setupDigest(toolSpecs(options.tools ?? {}), ports.settings);
@@ -157,6 +164,7 @@ async function askOnce({ call, requestFor }: RoundRequest, options: GenerateOpti
     return callModel(options.tools ?? {}, { ...ports, models, mayRepeat }, (_declared, model) => ({
       request: { ...ports.settings, ...requestFor(model), idempotencyKey },
       stream,
+      isLast,
       recorded: { setup },
     }));
   })) as Answer;

@@ -1,6 +1,8 @@
 /** Lets the adapter of a model read the files of the step that calls it. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { FileView } from "@triad/protocol";
+import type { Reading, TextReading } from "../files/file-readings.ts";
+import type { TextPage } from "../files/text-page.ts";
 import { FILE_TOKENS } from "./told-output.ts";
 
 export interface WholeFile {
@@ -9,19 +11,33 @@ export interface WholeFile {
   readonly base64: string;
 }
 
-export interface ShownFiles {
+/** The files of a step's conversation. Each method rejects with a TriadError if the file can't be read. */
+export interface ReadableFiles {
+  readonly conversation: string;
+  /** What the agent's model may get, in all. */
+  readonly contextTokens: number;
+  /** @param asText a PDF gives its text */
+  reading(id: string, asText: boolean): Promise<Reading>;
+  page(id: string, reading: TextReading, from: number, bytesMax: number): Promise<TextPage>;
+}
+
+export interface ShownFiles extends ReadableFiles {
   /** Undefined if the file is larger. @throws TriadError */
   whole(id: string, bytesMax: number): Promise<WholeFile | undefined>;
+  /** Set if the request has Triad's `read_file`. `ifCut`: the model gets it only if it does not see all of a file. */
+  readonly reader?: "ifCut" | "always" | undefined;
   warn(message: string): void;
 }
 
 /** A model gets a text of up to this size in its prompt. */
 export const TEXT_BYTES_MAX: number = 32 * 1024;
 /** As in tables and logs. Prose has more. */
-const BYTES_PER_TOKEN = 2;
+export const BYTES_PER_TOKEN = 2;
 
-export const tokensOfFile = ({ type, bytes }: FileView): number =>
-  type === "text/plain" && bytes <= TEXT_BYTES_MAX ? Math.ceil(bytes / BYTES_PER_TOKEN) : FILE_TOKENS;
+export const isShortText = ({ type, bytes }: FileView): boolean => type === "text/plain" && bytes <= TEXT_BYTES_MAX;
+
+/** Recorded steps have chosen their messages by this, so it must not change. */
+export const tokensOfFile = (file: FileView): number => (isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS);
 
 /** Set during a call of a model. */
 export const shownFiles: AsyncLocalStorage<ShownFiles> = new AsyncLocalStorage();

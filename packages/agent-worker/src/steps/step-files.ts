@@ -1,8 +1,10 @@
 /** Reads and stores files for a step, in parts, through any coordinator. */
 import { randomUUID } from "node:crypto";
+import { buffer } from "node:stream/consumers";
 import { BoundedMap, type Dispatch, type FileView, fileNameOf, idIn, isFileId, limits, nameIn, spaceOf, TriadError } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
-import type { WholeFile } from "../models/shown-files.ts";
+import { FileReadings, type FileSource, pageAt } from "../files/file-readings.ts";
+import type { ReadableFiles, WholeFile } from "../models/shown-files.ts";
 import type { TranscriptReader } from "../ports.ts";
 
 const TRIES = 3;
@@ -14,13 +16,14 @@ type Asker = Pick<Dispatch, "task" | "conversation">;
 export class StepFiles {
   private readonly reader: TranscriptReader;
   private readonly kept = new BoundedMap<WholeFile>(CACHE_BYTES_MAX);
+  private readonly readings = new FileReadings();
 
   constructor(reader: TranscriptReader) {
     this.reader = reader;
   }
 
   get bytes(): number {
-    return this.kept.bytes;
+    return this.kept.bytes + this.readings.bytes;
   }
 
   private async part({ task }: Asker, id: string, from: number) {
@@ -46,6 +49,28 @@ export class StepFiles {
       if (read >= first.total) return;
       ({ bytes } = await this.part(asker, id, read));
     }
+  }
+
+  /** @throws TriadError */
+  async all(asker: Asker, id: string): Promise<Buffer> {
+    return buffer(await this.stream(asker, id));
+  }
+
+  /** The conversation's files in the forms that a model takes. */
+  readable(asker: Asker, contextTokens: number, ports: Pick<FileSource, "convert" | "warn">): ReadableFiles {
+    const { conversation } = asker;
+    const source: FileSource = {
+      ...ports,
+      conversation,
+      part: (id, from) => this.part(asker, id, from),
+      bytes: (id) => this.all(asker, id),
+    };
+    return {
+      conversation,
+      contextTokens,
+      reading: (id, asText) => this.readings.of(source, id, asText),
+      page: (...page) => pageAt(source, ...page),
+    };
   }
 
   /** For a model. Undefined if the file has more bytes than `bytesMax`. @throws TriadError */

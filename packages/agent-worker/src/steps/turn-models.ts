@@ -33,7 +33,7 @@ import { ModelClock } from "../models/model-clock.ts";
 import type { ListedModel } from "../models/model-list.ts";
 import { recordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
-import type { ShownFiles } from "../models/shown-files.ts";
+import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
 import type { CallParty, EffectRecorder, McpLink, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import { ToolRefused, withChangeNote } from "../tools/approval.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
@@ -51,6 +51,7 @@ export interface TurnModelsPorts {
   readonly stepTurn: Turn;
   readonly recorder: EffectRecorder;
   readonly wholeFile: ShownFiles["whole"];
+  readonly files: ReadableFiles;
   effects(): StepJournal;
   signal(): AbortSignal;
   log(): Logger;
@@ -261,6 +262,7 @@ export class TurnModels {
       toolFacts: this.toolFacts,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
+      files: ports.files,
       warn: (message) => ports.log().warn(message),
       price: definition.price,
       identifiesByParts: isPinned(dispatch),

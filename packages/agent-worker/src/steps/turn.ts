@@ -35,6 +35,7 @@ import type {
 } from "../authoring/turn.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { within } from "../effects/within.ts";
+import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
 import type { LinePorts } from "../tools/call-limits.ts";
 import type { CallPorts } from "../tools/remote-call.ts";
@@ -46,7 +47,7 @@ import { TurnBase } from "./turn-base.ts";
 import { TurnLoop } from "./turn-loop.ts";
 import { holdsText, TurnModels } from "./turn-models.ts";
 import { recall } from "./turn-recall.ts";
-import { TurnView } from "./turn-view.ts";
+import { contextTokensOf, TurnView } from "./turn-view.ts";
 import { needsMemory } from "./user-recall.ts";
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
@@ -121,6 +122,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.models.modelPorts;
   }
 
+  private get readableFiles(): ReadableFiles {
+    const { dispatch, definition, surroundings } = this;
+    const ports = { convert: surroundings.sdk.convert, warn: (message: string) => this.log.warn(message) };
+    return surroundings.memory.files.readable(dispatch, contextTokensOf(definition), ports);
+  }
+
   private get models(): TurnModels {
     const { dispatch, definition, surroundings } = this;
     this.modelsMade ??= new TurnModels({
@@ -130,6 +137,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       stepTurn: this,
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
+      files: this.readableFiles,
       effects: () => this.effects,
       signal: () => this.signal,
       log: () => this.log,

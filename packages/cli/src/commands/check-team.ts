@@ -21,7 +21,7 @@ export async function runCheckTeam(word: string): Promise<number> {
   const file = resolve(word);
   if (!existsSync(file)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
   resolveTriadFromHere();
-  const [{ isTeam, manifestOf, digestOf }, { CodeKeeper, teamWarnings, versionOf }] = await Promise.all([
+  const [{ isTeam, manifestOf, digestOf }, { CodeKeeper, packageWarnings, teamWarnings, versionOf }] = await Promise.all([
     import("@triad/agent-worker"),
     import("@triad/agent-worker/team-file"),
   ]);
@@ -42,7 +42,7 @@ export async function runCheckTeam(word: string): Promise<number> {
     throw await unloadable(file, cause);
   }
   await handOver(JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }));
-  for (const warning of teamWarnings(team)) note(TEAM_WARNING + warning);
+  for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)]) note(TEAM_WARNING + warning);
   await warnOfModels(team, pathToFileURL(file).href);
   return EXIT.done;
 }

@@ -1,0 +1,51 @@
+/** Makes pictures that every provider takes: upright, PNG or JPEG, and not too large. */
+import type { Sharp } from "sharp";
+import { CONVERSION, type Converted, isHeic, type Picture } from "../../files/conversion.ts";
+
+const { sideMax, picturesMax } = CONVERSION;
+/** If a picture is so much higher than wide, its text would be too small after scaling. */
+const LONG = 3;
+/** A PNG keeps the letters of a screenshot sharp. A larger one is rather a photo. */
+const PNG_BYTES_MAX = 1024 * 1024;
+
+async function encoded(picture: Sharp, isPhoto: boolean): Promise<Picture> {
+  const png = isPhoto ? undefined : await picture.clone().png().toBuffer();
+  if (png !== undefined && png.length <= PNG_BYTES_MAX) return { type: "image/png", base64: png.toString("base64") };
+  const jpeg = await picture.flatten({ background: "white" }).jpeg({ quality: 80 }).toBuffer();
+  return { type: "image/jpeg", base64: jpeg.toString("base64") };
+}
+
+const fitted = (picture: Sharp, height: number = sideMax): Sharp =>
+  picture.resize({ width: sideMax, height, fit: "inside", withoutEnlargement: true });
+
+export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
+  const { default: sharp } = await import("sharp");
+  if (isHeic(bytes)) {
+    const { width, height, data } = await (await import("heic-decode")).default({ buffer: bytes });
+    return { kind: "pictures", pictures: [await encoded(fitted(sharp(data, { raw: { width, height, channels: 4 } })), true)] };
+  }
+  // Cameras write files that are a little off, and viewers show them.
+  const page = (n: number): Sharp => sharp(bytes, { page: n, autoOrient: true, failOn: "error" });
+  const { format, pages = 1, autoOrient: size } = await page(0).metadata();
+  const isPhoto = format === "jpeg";
+  const pictures: Picture[] = [];
+  if (format === "tiff" && pages > 1) {
+    for (let n = 0; n < Math.min(pages, picturesMax); n++) pictures.push(await encoded(fitted(page(n)), isPhoto));
+    return { kind: "pictures", pictures, note: `The file has ${pages} pages. These are the first ${pictures.length}.` };
+  }
+  if (size.height <= Math.max(sideMax, size.width * LONG)) return { kind: "pictures", pictures: [await encoded(fitted(page(0)), isPhoto)] };
+  const { data, info } = await fitted(page(0), sideMax * picturesMax)
+    .raw()
+    .toBuffer({ resolveWithObject: true });
+  const { width, height, channels } = info;
+  for (let top = 0; top < height; top += sideMax) {
+    const piece = sharp(data, { raw: { width, height, channels } }).extract({
+      left: 0,
+      top,
+      width,
+      height: Math.min(sideMax, height - top),
+    });
+    pictures.push(await encoded(piece, isPhoto));
+  }
+  return { kind: "pictures", pictures, note: `This long picture is cut into ${pictures.length} pieces, from top to bottom.` };
+}

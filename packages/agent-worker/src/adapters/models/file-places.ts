@@ -1,0 +1,58 @@
+/** Finds the files that a prompt names, and puts what the model gets of them after their lines. */
+import type { LanguageModelV4FilePart, LanguageModelV4Prompt, LanguageModelV4TextPart } from "@ai-sdk/provider";
+import { type FileView, fileLine, filesIn, splitAtFiles } from "@triad/protocol";
+
+type Message = LanguageModelV4Prompt[number];
+export type Part = LanguageModelV4TextPart | LanguageModelV4FilePart;
+type Piece = string | FileView | Part;
+
+/** A file at one place of the prompt. */
+export interface Place {
+  readonly file: FileView;
+  /** The number of its message. */
+  readonly message: number;
+}
+
+export interface Places {
+  readonly places: readonly Place[];
+  build(partsOf: (place: Place) => readonly Part[]): LanguageModelV4Prompt;
+}
+
+export const textPart = (text: string): Part => ({ type: "text", text });
+
+/** The messages of a history are the same objects in each round. */
+const inResults = new WeakMap<object, readonly FileView[]>();
+
+function filesOfResults({ role, content }: Message): readonly FileView[] {
+  if (role !== "tool") return [];
+  return content.flatMap((part) => {
+    const value: unknown = part.type === "tool-result" && part.output.type === "json" ? part.output.value : undefined;
+    if (typeof value !== "object" || value === null) return [];
+    const files = inResults.get(value) ?? filesIn(value);
+    inResults.set(value, files);
+    return files;
+  });
+}
+
+export function placesIn(prompt: LanguageModelV4Prompt): Places {
+  const places: Place[] = [];
+  const pieces = prompt.map((message, i): readonly (Part | Place)[] | undefined => {
+    const place = (file: FileView): Place => places[places.push({ file, message: i }) - 1] as Place;
+    const before = places.length;
+    const all: readonly Piece[] =
+      message.role === "user"
+        ? message.content.flatMap((part): readonly Piece[] => (part.type === "text" ? splitAtFiles(part.text) : [part]))
+        : filesOfResults(message).flatMap((file) => [fileLine(file), file]);
+    const own = all.flatMap((one): (Part | Place)[] =>
+      typeof one !== "string" ? ["id" in one ? place(one) : one] : one.trim() === "" ? [] : [textPart(one)],
+    );
+    return places.length === before ? undefined : own;
+  });
+  const build: Places["build"] = (partsOf) =>
+    prompt.flatMap((message, i): Message[] => {
+      const content = pieces[i]?.flatMap((one) => ("file" in one ? partsOf(one) : [one]));
+      if (content === undefined) return [message];
+      return message.role === "user" ? [{ ...message, content }] : [message, { role: "user", content }];
+    });
+  return { places, build };
+}

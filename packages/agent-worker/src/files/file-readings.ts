@@ -1,0 +1,143 @@
+/**
+ * Finds the form in which a model takes a file, by the file's content. A thread keeps the result, so a file is converted once and not in each round. Nothing is
+ * stored: the same bytes give the same result on every worker.
+ */
+import { BoundedMap, PICTURE_TYPES } from "@triad/protocol";
+import { CONVERSION, type Conversion, type Converted, MIB } from "./conversion.ts";
+import { encodingOf, isUndecided } from "./text-encoding.ts";
+import { pageOf, type TextPage } from "./text-page.ts";
+
+export interface FilePart {
+  readonly bytes: Uint8Array;
+  /** Of the whole file, as the cluster knows it. */
+  readonly type: string;
+  readonly total: number;
+}
+
+/** The files of one conversation. Each method rejects with a TriadError if the file can't be read. */
+export interface FileSource {
+  readonly conversation: string;
+  part(id: string, from: number): Promise<FilePart>;
+  bytes(id: string): Promise<Uint8Array>;
+  convert(conversion: Conversion): Promise<Converted>;
+  warn(message: string): void;
+}
+
+export interface TextReading {
+  readonly kind: "text";
+  /** The text, or its beginning if the store has the rest. */
+  readonly head: Uint8Array;
+  readonly total: number;
+  readonly encoding: string;
+  /** The cluster knows it as a text, so the history has counted its tokens. */
+  readonly isPlain: boolean;
+  readonly note?: string;
+}
+
+/** `asItIs`: the model gets the stored bytes. */
+export type Reading =
+  | TextReading
+  | Exclude<Converted, { kind: "text" }>
+  | { readonly kind: "asItIs"; readonly type: string; readonly total: number };
+
+export const PDF = "application/pdf";
+/** For all files of a request. Providers take 20 to 50 MB. */
+export const REQUEST_BYTES_MAX: number = 20 * MIB;
+const CACHE_BYTES_MAX = 64 * MIB;
+const READING_BYTES = 200;
+const OTHER_PICTURES = /^image\/(?:tiff|hei[cf]|avif|apng)/;
+
+export class FileReadings {
+  private readonly kept = new BoundedMap<Promise<Reading>>(CACHE_BYTES_MAX);
+
+  get bytes(): number {
+    return this.kept.bytes;
+  }
+
+  /** @param asText a PDF gives its text @throws TriadError */
+  async of(source: FileSource, id: string, asText: boolean): Promise<Reading> {
+    const key = `${source.conversation} ${id} ${asText}`;
+    const reading = this.kept.get(key) ?? (asText ? this.textOf(source, id) : read(source, id));
+    if (this.kept.get(key) === undefined) this.kept.set(key, reading, READING_BYTES);
+    try {
+      this.kept.set(key, reading, READING_BYTES + sizeOf(await reading));
+    } catch (error) {
+      this.kept.delete(key);
+      throw error;
+    }
+    return reading;
+  }
+
+  private async textOf(source: FileSource, id: string): Promise<Reading> {
+    const reading = await this.of(source, id, false);
+    return reading.kind === "asItIs" && reading.type === PDF ? converted(source, id, "pdf", reading.total) : reading;
+  }
+}
+
+/** @throws TriadError */
+export async function pageAt(source: FileSource, id: string, reading: TextReading, from: number, bytesMax: number): Promise<TextPage> {
+  const { head, total, encoding } = reading;
+  const start = encoding.startsWith("utf-16") ? from - (from % 2) : from;
+  if (start + bytesMax < head.length || head.length === total) return pageOf(head.subarray(start), encoding, start, bytesMax);
+  const { bytes } = await source.part(id, start);
+  const own = isUndecided(head, encoding) ? await encodingOf(bytes) : undefined;
+  return pageOf(bytes, own ?? encoding, start, bytesMax);
+}
+
+function sizeOf(reading: Reading): number {
+  if (reading.kind === "text") return reading.head.length;
+  return reading.kind === "pictures" ? reading.pictures.reduce((sum, { base64 }) => sum + base64.length, 0) : 0;
+}
+
+const none = (why: string): Reading => ({ kind: "none", why });
+
+async function read(source: FileSource, id: string): Promise<Reading> {
+  const { bytes: head, type, total } = await source.part(id, 0);
+  if (type === PDF) return { kind: "asItIs", type, total };
+  if (PICTURE_TYPES.includes(type)) {
+    if (total <= CONVERSION.pictureBytesMax && (await fits(head))) return { kind: "asItIs", type, total };
+    const smaller = await converted(source, id, "picture", total);
+    // Without the converter, the provider may still take it.
+    return smaller.kind === "none" && smaller.install !== undefined && total <= REQUEST_BYTES_MAX
+      ? { kind: "asItIs", type, total }
+      : smaller;
+  }
+  if (OTHER_PICTURES.test(type)) return converted(source, id, "picture", total);
+  if (Buffer.from(head.subarray(0, 4)).toString("latin1") === "PK\x03\x04") return converted(source, id, "office", total);
+  if (type === "application/x-cfb")
+    return none(
+      "it has a password, or the format of Office before 2007. The user can save it as .docx, .xlsx or .pptx, without a password",
+    );
+  // The stored type of a text in another encoding than UTF-8 can be anything.
+  const isPlain = type === "text/plain";
+  const encoding = (await encodingOf(head)) ?? (isPlain ? "utf-8" : undefined);
+  if (encoding === undefined)
+    return none(
+      `it is ${type === "application/octet-stream" ? "binary data of an unknown kind" : `of the type ${type}`}, and only texts, documents and pictures are shown to you`,
+    );
+  const guess = encoding.startsWith("utf-") ? {} : { note: `The file does not name its encoding. It was read as ${encoding}.` };
+  return { kind: "text", head, total, encoding, isPlain, ...guess };
+}
+
+/** A picture whose size can't be read is left to the provider. */
+async function fits(head: Uint8Array): Promise<boolean> {
+  const { imageMeta } = await import("image-meta");
+  try {
+    const { width = 0, height = 0, orientation = 1 } = imageMeta(head);
+    // A phone stores a photo sideways, with a note that providers don't read.
+    return Math.max(width, height) <= CONVERSION.sideMax && orientation <= 1;
+  } catch {
+    return true;
+  }
+}
+
+async function converted(source: FileSource, id: string, of: Conversion["of"], total: number): Promise<Reading> {
+  if (total > CONVERSION.bytesMax) return none(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
+  const result = await source.convert({ of, bytes: await source.bytes(id) });
+  if (result.kind === "none" && result.install !== undefined)
+    source.warn(`a picture can't be converted for the model; run ${result.install}`);
+  if (result.kind !== "text") return result;
+  const { text, ...rest } = result;
+  const head = Buffer.from(text);
+  return { ...rest, head, total: head.length, encoding: "utf-8", isPlain: false };
+}

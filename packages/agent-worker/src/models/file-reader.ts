@@ -1,0 +1,91 @@
+/**
+ * The tool `read_file`, with which a model reads the rest of a file that was cut. It joins a request after the request has got its identity, so recorded calls
+ * are found as before. The files that it may read are recorded with the answer, so a replay needs no history.
+ */
+import { type FileView, filesIn, type Json, splitAtFiles } from "@triad/protocol";
+import { z } from "zod";
+import type { Tool } from "../authoring/turn.ts";
+import type { ModelRequest } from "../model.ts";
+import { isShortText, type ReadableFiles, TEXT_BYTES_MAX } from "./shown-files.ts";
+
+export const READ_FILE = "read_file";
+
+const INPUT = z.object({
+  name: z.string().min(1).max(1_024).describe("The name of the file, or its id"),
+  from: z.number().int().min(0).optional().describe("Where to begin: 0, or the `next` of the page before"),
+});
+
+/** Triad's own tools of this name. An author's tool takes other arguments, so no note may point to it. */
+const readers = new WeakSet<Tool>();
+export const isReader = (tool: Tool | undefined): boolean => tool !== undefined && readers.has(tool);
+
+/** @param read gets a name and a place */
+export function readerTool(description: string, read: (name: string, from: number, call: never) => Promise<unknown>): Tool {
+  const execute = ({ name, from = 0 }: z.infer<typeof INPUT>, call: object): Promise<unknown> => read(name, from, call as never);
+  const tool: Tool = { description, inputSchema: INPUT, readOnly: true, execute };
+  readers.add(tool);
+  return tool;
+}
+
+/** Two pages fit into the results of a round. */
+export const pageBytesOf = ({ contextTokens }: ReadableFiles): number => Math.min(TEXT_BYTES_MAX, Math.floor(contextTokens / 3));
+
+/** A page of the file's text. For a picture or a scan it is the file, which the model then sees. @throws why the file can't be read */
+export async function readPage(file: FileView, from: number, files: ReadableFiles): Promise<Json> {
+  const reading = await files.reading(file.id, true);
+  if (reading.kind === "none" && (await files.reading(file.id, false)).kind === "none")
+    throw new Error(`${file.name} can't be read, because ${reading.why}.`);
+  if (reading.kind !== "text") return { ...file };
+  const { total, note } = reading;
+  if (from >= total) throw new Error(`The text of ${file.name} ends at ${total}.`);
+  const { text, next } = await files.page(file.id, reading, from, pageBytesOf(files));
+  return { from, ...(next === undefined ? {} : { next }), end: total, ...(note === undefined ? {} : { note }), text };
+}
+
+/** Of several files with one name, the newest counts. */
+export function readerOf(known: readonly FileView[], files: ReadableFiles): Tool {
+  return readerTool("Reads a page of a file of which you see only the beginning. The last page has no `next`.", async (name, from) => {
+    const file = known.findLast((one) => one.name === name || one.id === name);
+    if (file === undefined) throw new Error(`There is no file ${name}. There are: ${known.map((one) => one.name).join(", ")}`);
+    return readPage(file, from, files);
+  });
+}
+
+/** The tools that run the calls of an answer. */
+export function withReader(
+  tools: Readonly<Record<string, Tool>>,
+  { readable }: { readonly readable?: readonly FileView[] },
+  files: ReadableFiles,
+): Readonly<Record<string, Tool>> {
+  return readable === undefined ? tools : { [READ_FILE]: readerOf(readable, files), ...tools };
+}
+
+interface Message {
+  readonly role?: string;
+  readonly content?: string | readonly { readonly text?: string; readonly output?: { readonly value?: unknown } }[];
+}
+
+const filesOfText = (text: string): readonly FileView[] => splitAtFiles(text).filter((piece) => typeof piece !== "string");
+/** The messages of a history are the same objects in each round. */
+const ofMessages = new WeakMap<object, readonly FileView[]>();
+
+function filesOf(message: Message): readonly FileView[] {
+  const { role, content = [] } = message;
+  if (role !== "user" && role !== "tool") return [];
+  const files =
+    ofMessages.get(message) ??
+    (typeof content === "string"
+      ? filesOfText(content)
+      : content.flatMap(({ text = "", output }) => [...filesOfText(text), ...filesIn(output?.value)]));
+  ofMessages.set(message, files);
+  return files;
+}
+
+const READABLE_MAX = 100;
+
+/** The files of a request, oldest first. Empty if none of them can be cut. */
+export function readableIn({ prompt, messages, rounds = [] }: ModelRequest): readonly FileView[] {
+  const said = messages === undefined ? filesOfText(prompt) : (messages as readonly Message[]).flatMap(filesOf);
+  const all = [...said, ...rounds.flatMap(({ results }) => results.flatMap((result) => filesIn(result)))];
+  return all.every((file) => isShortText(file) || file.type.startsWith("image/")) ? [] : all.slice(-READABLE_MAX);
+}
