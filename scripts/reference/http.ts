@@ -29,6 +29,7 @@ interface Operation {
   readonly description?: string;
   readonly "x-right"?: string;
   readonly "x-in-spaces"?: boolean;
+  readonly "x-for-users"?: boolean;
   readonly parameters?: readonly { readonly in: string; readonly name: string; readonly schema: Schema; readonly description?: string }[];
   readonly requestBody?: Content;
   readonly responses: Readonly<Record<string, Content & { readonly description: string }>>;
@@ -102,8 +103,9 @@ function sectionOf(name: string, operation: Operation, common: ReadonlySet<strin
   ].join("\n");
 }
 
-function needsOf({ "x-right": right, "x-in-spaces": inSpaces }: Operation): string | undefined {
-  return right === undefined ? undefined : `Needs the right ${code(right)}${inSpaces === true ? "" : " and a key without a space"}.`;
+function needsOf({ "x-right": right, "x-in-spaces": inSpaces, "x-for-users": forUsers }: Operation): string | undefined {
+  const more = inSpaces !== true ? " and a key without a space" : forUsers === true ? `, or ${code("chat")} for one person` : "";
+  return right === undefined ? undefined : `Needs the right ${code(right)}${more}.`;
 }
 
 function schemaOf(content: Content | undefined): Schema | undefined {

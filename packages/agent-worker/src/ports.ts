@@ -12,6 +12,7 @@ import type {
   EffectIntended,
   FactsDelta,
   FailureCause,
+  FileView,
   LiveEvent,
   Message,
   ModelLimits,
@@ -127,6 +128,7 @@ export type StepOutcome =
       readonly kind: "finished";
       readonly output: string;
       readonly facts: FactsDelta;
+      readonly files?: readonly FileView[];
       readonly evidence?: { readonly vector: Uint8Array; readonly scale: number };
       readonly quality?: number;
       readonly usage: Usage;

@@ -1,5 +1,5 @@
 /** Defines the commands that say who may use the cluster, and show who did what. */
-import { RIGHTS } from "@triad/protocol/words";
+import { ALL_RIGHTS } from "@triad/protocol/words";
 import type { Command } from "commander";
 
 type Done = (code: number) => void;
@@ -9,7 +9,7 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
   const load = () => import("./commands/access.ts");
   const keys = program.command("keys").description("make, list and revoke keys for people and programs that use the cluster");
   client(keys.command("create").description("make a key, and print its secret once").argument("<name>", "what the key is for"))
-    .requiredOption("--can <rights>", `what it allows, separated by commas: ${RIGHTS.join(", ")} (includes all others)`)
+    .requiredOption("--can <rights>", `what it allows, separated by commas: ${ALL_RIGHTS.join(", ")} (includes all others)`)
     .option("--space <name>", "the only space that it may use (default: everything)")
     .option("--expires <time>", "how long it is valid, such as 12h or 90d (default: as long as your own key)")
     .action(async (name: string, options) => done(await (await load()).runKeysCreate(name, options)));

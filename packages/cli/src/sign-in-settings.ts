@@ -21,6 +21,8 @@ const SETTINGS = {
   scope: word("TRIAD_OIDC_SCOPE", "oidcScope", "openid email"),
   rightsClaim: word("TRIAD_OIDC_RIGHTS_CLAIM", "oidcRightsClaim", "roles"),
   spaceClaim: word("TRIAD_OIDC_SPACE_CLAIM", "oidcSpaceClaim", undefined),
+  userClaim: word("TRIAD_OIDC_USER_CLAIM", "oidcUserClaim", undefined),
+  chatRole: word("TRIAD_OIDC_CHAT_ROLE", "oidcChatRole", undefined),
   mcpUrl: word("TRIAD_OIDC_MCP_URL", "oidcMcpUrl", undefined, parseIssuer),
 };
 
@@ -40,7 +42,7 @@ function parseIssuer(text: string): Parsed<string> {
 
 /** Undefined if people can't sign in. @param token the owner's. Without one, whoever reaches the API may do everything, so that signing in would protect nothing */
 export function signInOptions(token: string | undefined, env: Environment = process.env): CoordinatorOptions["signIn"] {
-  const { issuer, clientId, spaceClaim, mcpUrl, ...others } = resolveSettings(SETTINGS, { flags: {}, env, file: {} });
+  const { issuer, clientId, scope, rightsClaim, ...others } = resolveSettings(SETTINGS, { flags: {}, env, file: {} });
   if (issuer === undefined && clientId === undefined) return undefined;
   if (issuer === undefined || clientId === undefined)
     throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_OIDC_ISSUER and TRIAD_OIDC_CLIENT_ID must be set together");
@@ -49,5 +51,5 @@ export function signInOptions(token: string | undefined, env: Environment = proc
       "TRIAD_TOKEN_REQUIRED",
       "TRIAD_OIDC_ISSUER requires the owner's token in TRIAD_API_TOKEN; without it, nobody has to sign in",
     );
-  return { issuer, clientId, ...others, ...(spaceClaim === undefined ? {} : { spaceClaim }), ...(mcpUrl === undefined ? {} : { mcpUrl }) };
+  return { issuer, clientId, scope, rightsClaim, ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined)) };
 }

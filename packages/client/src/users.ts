@@ -1,5 +1,5 @@
 /** `client.users`: what a team with `memory` knows about a person. */
-import type { Json } from "@triad/protocol/words";
+import type { Json, UserConversations } from "@triad/protocol/words";
 import { queryOf } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { UserView } from "./types.ts";
@@ -22,6 +22,17 @@ export class Users {
   /** The remembered people with this name, one for each space. */
   async find(user: string, options: Pick<UserOptions, "signal"> = {}): Promise<readonly UserView[]> {
     return (await this.#requests.json<{ users: UserView[] }>("GET", `/v1/users${queryOf({ user })}`, ["users"], options)).users;
+  }
+
+  /** The ids of the conversations in which somebody of this name has written, also if their tasks have expired. Without `space`: in all spaces. */
+  async *conversations(user: string, { space, ...call }: UserOptions = {}): AsyncGenerator<string, void> {
+    let after: string | undefined;
+    do {
+      const path = `/v1/users/conversations${queryOf({ user, space, after })}`;
+      const page = await this.#requests.json<UserConversations>("GET", path, ["conversations"], call);
+      yield* page.conversations;
+      after = page.next;
+    } while (after !== undefined);
   }
 
   /** The facts, and up to 50 remembered messages with their answers: the newest, or those whose `n` is below `before`. */

@@ -37,7 +37,9 @@ export const addKey = z.object({
   key: id,
   /** SHA-256 of the secret, in hex. */
   digest: text(64),
-  can: list(z.enum(RIGHTS), RIGHTS.length, 1),
+  can: list(z.enum(RIGHTS), RIGHTS.length),
+  /** It has the right `chat` too. From feature level 4. */
+  chat: optional(z.literal(true)),
   lifetimeMs: optional(whole),
   /** The digest of the key that makes this one. Revoking that one revokes this one. From feature level 3. */
   maker: optional(text(64)),

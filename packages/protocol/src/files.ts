@@ -12,6 +12,8 @@ const fileType = text(128);
 
 export const fileSchema = z.object({ id, name: fileName, type: fileType, bytes: whole });
 
+export const answerFiles = list(fileSchema, limits.FILES_MAX);
+
 /** The files of a request. The state knows their types and sizes. */
 export const namedFiles = list(z.object({ id, name: fileName }), limits.FILES_MAX, 1);
 
@@ -19,14 +21,16 @@ export const namedFiles = list(z.object({ id, name: fileName }), limits.FILES_MA
 export const beginUpload = z.object({ type: z.literal("BeginUpload"), object: token, by: token, space: text(limits.SPACE_LENGTH_MAX) });
 export interface BeginUpload extends Shape<typeof beginUpload> {}
 
-/** `task` has made the file. With `attach`, the file is a part of its answer. */
+/** `task` has made the file. With `attach`, the file is for its answer: with `atCommit` if its step commits it, and else at once, as until feature level 3. */
 export const addFile = z.object({
   type: z.literal("AddFile"),
   object: token,
   file: fileSchema,
   /** The object that had these bytes, and that the store has lost. Any other one stays. From feature level 4. */
   replaces: optional(token),
-  made: optional(z.object({ task: id, attach: z.boolean() })),
+  /** The person who has uploaded it with the right `chat`. From feature level 4. */
+  user: optional(text(limits.NAME_LENGTH_MAX)),
+  made: optional(z.object({ task: id, attach: z.boolean(), atCommit: optional(z.literal(true)) })),
 });
 /** The object is whole. */
 export interface AddFile extends Shape<typeof addFile> {}
@@ -62,6 +66,8 @@ export const writeFile = z.object({
   isLast: z.boolean(),
   name: fileName,
   attach: z.boolean(),
+  /** See AddFile. */
+  atCommit: optional(z.literal(true)),
 });
 export interface WriteFile extends Shape<typeof writeFile> {}
 

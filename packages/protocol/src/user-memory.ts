@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { who } from "./access.ts";
 import * as limits from "./limits.ts";
-import { factsDeltaSchema, id, list, type Shape, text, whole } from "./schema-parts.ts";
+import { factsDeltaSchema, id, list, optional, type Shape, text, whole } from "./schema-parts.ts";
 
 const name = text(limits.NAME_LENGTH_MAX);
 const person = { space: text(limits.SPACE_LENGTH_MAX), user: name.min(1), who };
@@ -26,4 +26,9 @@ export const readMemory = z.object({ kind: z.literal("readMemory"), task: id, be
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
 /** Empty if there are no more. */
-export const memoryPage = z.object({ kind: z.literal("memory"), exchanges: list(exchange, limits.EXCHANGES_MAX) });
+export const memoryPage = z.object({
+  kind: z.literal("memory"),
+  exchanges: list(exchange, limits.EXCHANGES_MAX),
+  /** When the task's conversation began. An older exchange with its id is from an earlier conversation, which retention has removed. */
+  begunAt: optional(whole),
+});

@@ -22,6 +22,7 @@ interface Settings {
   readonly mcpModelApproves?: boolean;
   readonly mcpStrict?: boolean;
   readonly signIn?: NonNullable<Parameters<typeof startOneProcess>[0]["signIn"]>;
+  readonly chat?: Parameters<typeof startOneProcess>[0]["chat"];
   /** A file in teams/. */
   readonly team?: string;
 }

@@ -92,7 +92,8 @@ const signing = generateKeyPair("ES256");
 const signIn = { issuer: "", clientId: "triad", scope: "openid email", rightsClaim: "roles" };
 
 /** Starts a simulated OpenID Connect provider. Call it before the house is made. */
-export function provider(): typeof signIn {
+export function provider(more: { readonly spaceClaim?: string; readonly chatRole?: string } = {}): typeof signIn {
+  Object.assign(signIn, more);
   const server = createServer(async (_request, response) => {
     const { issuer } = signIn;
     const keys = [await exportJWK((await signing).publicKey)];
@@ -104,6 +105,14 @@ export function provider(): typeof signIn {
   });
   afterAll(() => void server.close());
   return signIn;
+}
+
+/** A token of that provider. */
+export async function signedToken(claims: object): Promise<string> {
+  return new SignJWT({ iss: signIn.issuer, aud: "triad", ...claims })
+    .setExpirationTime("1h")
+    .setProtectedHeader({ alg: "ES256" })
+    .sign((await signing).privateKey);
 }
 
 export function strictSuite(house: House): void {
@@ -126,11 +135,8 @@ export function strictSuite(house: House): void {
       `Bearer resource_metadata="${house.url}/.well-known/oauth-protected-resource/mcp"`,
     );
     expect(await discoverOAuthProtectedResourceMetadata(resource)).toMatchObject({ resource, authorization_servers: [signIn.issuer] });
-    const tokenFor = async (aud: string): Promise<string> =>
-      new SignJWT({ iss: signIn.issuer, aud, sub: "7", azp: aud === "triad" ? aud : "connector", roles: ["submit", "read"] })
-        .setExpirationTime("1h")
-        .setProtectedHeader({ alg: "ES256" })
-        .sign((await signing).privateKey);
+    const tokenFor = (aud: string): Promise<string> =>
+      signedToken({ aud, sub: "7", azp: aud === "triad" ? aud : "connector", roles: ["submit", "read"] });
     const [own, foreign] = [await tokenFor(resource), await tokenFor("https://other.example/mcp")];
     const answers = [
       await post(house, "tools/list", {}, { accept }, own),

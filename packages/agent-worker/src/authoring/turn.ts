@@ -244,8 +244,11 @@ export interface AskOptions {
   readonly schema?: AnswerSchema<unknown>;
   /** The answers to choose from. */
   readonly choices?: readonly string[];
-  /** The conversation's next message is the answer, and its sender gets the result of this task. The question can still be answered elsewhere. */
-  readonly inChat?: boolean;
+  /**
+   * The conversation's next message is the answer, and its sender gets the result of this task. With `"user"`, only a message of the task's own user is. The
+   * question can still be answered elsewhere.
+   */
+  readonly inChat?: boolean | "user";
   /** How long the question waits: milliseconds, or a text such as "30m", "12h" or "2d". Default: as long as the task may run. */
   readonly deadline?: number | string;
   /** What `ask` returns if nobody answers in time. Without it, `ask` throws TRIAD_ANSWER_LATE. */

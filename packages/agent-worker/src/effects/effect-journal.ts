@@ -12,7 +12,9 @@
 import { type Dispatch, type EffectOutcome, type StoredBody, TriadError } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
+import { AttachedFiles } from "./attached-files.ts";
 import { AttemptEnd, isCalledAgain } from "./attempt-end.ts";
+import { markPrivate, recordsMarks } from "./call-marks.ts";
 import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
 import { checkCall, type EffectCall, effectKey, type JournalPorts, kindOf, never, type StepJournal } from "./effect-call.ts";
@@ -32,11 +34,11 @@ import { judged } from "./uncertain-outcome.ts";
 import { UndoWork } from "./undo-work.ts";
 
 type Invoke = (key: string) => unknown;
-const NO_LIMITS = (): void => undefined;
 type Returns = Extract<EffectOutcome, { kind: "returned" }>;
 
 export class EffectJournal implements StepJournal {
   readonly delivered: DeliveredResults;
+  readonly files: AttachedFiles = new AttachedFiles();
   private readonly phase = new Phase();
   private readonly dispatch: Dispatch;
   private readonly ports: JournalPorts;
@@ -223,9 +225,11 @@ export class EffectJournal implements StepJournal {
   }
 
   /** A new result is read from its record too, so that the code gets the same value as in a replay. */
-  private deliverResult(n: number, seq: number, call: EffectCall, { value, facts }: Returns, stored?: string): unknown {
+  private deliverResult(n: number, seq: number, call: EffectCall, { value, facts, files, isPrivate }: Returns, stored?: string): unknown {
     this.end.deliversResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts);
+    if (files !== undefined) this.files.add(files, call.kind === "note");
+    if (isPrivate === true) markPrivate();
     const result = call.order === undefined ? textToValue(stored ?? value) : { output: stored, ...(JSON.parse(value) as object) };
     this.undoing?.deliver(n, seq, result);
     return result;
@@ -242,7 +246,7 @@ export class EffectJournal implements StepJournal {
     try {
       return await this.ports.readBody(body);
     } catch (error) {
-      throw this.break(error instanceof TriadError ? error : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)));
+      throw this.log.break(error instanceof TriadError ? error : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)));
     }
   }
 
@@ -253,7 +257,7 @@ export class EffectJournal implements StepJournal {
     if (asks) await this.activity.wait("doubt");
     if (this.phase.isOver) return never();
     // Before the intent, so that a crash leaves no doubt about a call that only waited.
-    const free = call.place === undefined ? NO_LIMITS : await this.activity.during(this.phase.placeOf(call.place));
+    const free = call.place === undefined ? () => undefined : await this.activity.during(this.phase.placeOf(call.place));
     if (free === undefined) return never();
     const place = found ?? this.newPlace(input.sought);
     let ended: Ended | undefined;
@@ -273,8 +277,8 @@ export class EffectJournal implements StepJournal {
     return "error" in ended ? this.failed(place.n, ended, call) : this.succeeded(place.n, ended, call);
   }
 
-  private succeeded(n: number, { value, serviceMs }: Returned, call: EffectCall): unknown {
-    const outcome = outcomeOf(call, value);
+  private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
+    const outcome = outcomeOf(call, value, recordsMarks(this.dispatch) ? marks : undefined);
     const delivery = this.nextDelivery(call);
     const usage = kindOf(call).work === "model" ? usageOf(value) : {};
     // A result that can't be stored is recorded as a failure, but the call was made.
@@ -386,7 +390,7 @@ export class EffectJournal implements StepJournal {
     const [result] = await this.phase.unlessAborted(Promise.all([intent, ...this.log.unrecorded]));
     if (this.log.broken !== undefined) throw this.log.broken;
     this.log.isBudgetSpent ||= result.isBudgetSpent === true;
-    if (result.outcome === "refused") throw this.break(refusalOf(result));
+    if (result.outcome === "refused") throw this.log.break(refusalOf(result));
     if (result.effect?.parked === true) {
       this.ports.halt("parked");
       return this.suspend();
@@ -401,10 +405,5 @@ export class EffectJournal implements StepJournal {
 
   private suspend(): undefined {
     this.phase.end("suspended");
-  }
-
-  private break(error: TriadError): TriadError {
-    this.log.broken ??= error;
-    return this.log.broken;
   }
 }

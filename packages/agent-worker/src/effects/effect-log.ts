@@ -48,6 +48,12 @@ export class EffectLog {
     this.room = room;
   }
 
+  /** Nothing more can be recorded. Returns the first reason. */
+  break(error: TriadError): TriadError {
+    this.broken ??= error;
+    return this.broken;
+  }
+
   propose({ n, name, inputDigest }: Place, call: EffectCall, { sought, shown }: ReadInput, more: IntentOrder = {}): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;

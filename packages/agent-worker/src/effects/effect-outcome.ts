@@ -3,7 +3,6 @@ import {
   type CommandResult,
   type EffectOutcome,
   errorFromBody,
-  type FactsDelta,
   type JournalEntry,
   limits,
   type TaskError,
@@ -12,6 +11,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { UnstorableValue, valueToText } from "../authoring/results/stored-value.ts";
+import type { CallMarks } from "./call-marks.ts";
 import type { EffectCall } from "./effect-call.ts";
 
 /** How much of a value the log holds if the value is stored in chunks. */
@@ -23,15 +23,15 @@ const HASH_BYTES = 68;
 const SHORT_LENGTH = 100;
 
 /** If the result can't be stored, the call is still not made again. Its author gets an error that says what to return instead. */
-export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts">, returned: unknown): EffectOutcome {
+export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts">, returned: unknown, marks?: CallMarks): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
     const facts = own?.changes();
-    if (factBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
+    if (jsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
       throw new TriadError("TRIAD_BODY_TOO_LARGE", `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`);
-    if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value, ...(facts === undefined ? {} : { facts }) };
+    if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value, ...(facts === undefined ? {} : { facts }), ...fieldsOf(marks) };
     const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
     return {
       kind: "threw",
@@ -44,7 +44,12 @@ export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts
   }
 }
 
-const factBytes = (facts: FactsDelta | undefined): number => (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
+const jsonBytes = (value: object | undefined): number => (value === undefined ? 0 : utf8Length(JSON.stringify(value)));
+
+const fieldsOf = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
+  ...(files.length > 0 && { files }),
+  ...(isPrivate && { isPrivate }),
+});
 
 /** Tokens and cost of a model's answer, as reported by the code that asked the model. */
 export function usageOf(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
@@ -82,7 +87,7 @@ export class JournalRoom {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }
-    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? factBytes(outcome.facts) : 0));
+    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? jsonBytes(outcome.facts) + jsonBytes(outcome.files) : 0));
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
     return { kept: { kind: "threw", error: shortened(outcome.error) }, bytes: referenceBytes(0), isApart: false };
   }
@@ -99,7 +104,7 @@ function referenceBytes(bytes: number): number {
 
 function bytesOf(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return utf8Length(JSON.stringify(outcome.error));
-  return utf8Length(outcome.value) + factBytes(outcome.facts) + (outcome.body === undefined ? 0 : utf8Length(JSON.stringify(outcome.body)));
+  return utf8Length(outcome.value) + jsonBytes(outcome.facts) + jsonBytes(outcome.files) + jsonBytes(outcome.body);
 }
 
 /** Keeps the note that the call was made. */

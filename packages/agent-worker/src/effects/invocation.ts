@@ -1,4 +1,5 @@
 /** Makes one call for a step. */
+import { type CallMarks, callMarks, newMarks } from "./call-marks.ts";
 import { type EffectCall, kindOf, type StepJournal } from "./effect-call.ts";
 import { isUncertain, neverArrived } from "./uncertain-outcome.ts";
 import { within } from "./within.ts";
@@ -8,6 +9,7 @@ export type Ended = Returned | Threw;
 
 export interface Returned {
   readonly value: unknown;
+  readonly marks?: CallMarks;
   readonly serviceMs: number;
 }
 
@@ -30,8 +32,9 @@ export async function invocation(call: EffectCall, invoke: () => unknown, { jour
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const once = async (): Promise<Ended> => {
+    const marks = newMarks();
     try {
-      return { value: await within.run(journal, invoke), serviceMs: serviceMs() };
+      return { value: await within.run(journal, () => callMarks.run(marks, invoke)), marks, serviceMs: serviceMs() };
     } catch (error) {
       if (isAborted()) throw error;
       return { error, serviceMs: serviceMs(), isInDoubt: isUncertain(call, error) };

@@ -1,6 +1,8 @@
 /** Selects what a request has of a history: all of it if it fits, else the part that the next summary covers. Pure. */
 import {
   type Dispatch,
+  entriesFor,
+  isShared,
   type LeftOut,
   limits,
   openingOf,
@@ -44,16 +46,19 @@ interface Sized {
   readonly tokens: number;
 }
 
-type Asker = Pick<Dispatch, "agent" | "task" | "called" | "userFacts">;
+type Asker = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts">;
 
 /** @param room the tokens that the history may have */
 export function fitted(history: History, asker: Asker, model: string | undefined, room: number, less?: Less): Fitted {
   const { selection, pieces, known, opening, openingTokens } = measured(history, asker, model, room, less?.events);
   const summaryUpTo = less?.summary === "none" ? undefined : toSumUp(pieces, room, openingTokens);
   if (summaryUpTo === undefined) return { messages: promptOf(opening, pieces, {}), selection, known, keptFrom: 0 };
-  const asked: Selection = { ...selection, summaryUpTo, ...(less?.summary === "short" ? { isShort: true } : {}) };
+  // The summary of several users is for all of them, so it is made without anybody's private parts.
+  const user = isShared(history.entries) ? undefined : selection.user;
+  const asked: Selection = { ...selection, user, summaryUpTo, ...(less?.summary === "short" ? { isShort: true } : {}) };
+  const entries = entriesFor(history.entries, user);
   // Without the user's facts, because the summary stays in a conversation that other people may share.
-  const messages = promptOf(openingOf(undefined, history.entries, asked), pieces, asked);
+  const messages = promptOf(openingOf(undefined, entries, asked), user === selection.user ? pieces : piecesOf(entries, asked), asked);
   return { messages, selection: asked, known: undefined, keptFrom: pieces[tooOld(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo };
 }
 
@@ -67,7 +72,7 @@ export function newest(history: History, asker: Asker, model: string | undefined
 /** The message of the running task is never cut. It counts only up to its share, or every round would need a summary. */
 function measured(
   { entries, summary, isCut }: History,
-  { agent, task, called, userFacts }: Asker,
+  { agent, task, called, user, userFacts }: Asker,
   model: string | undefined,
   room: number,
   leftOut: readonly LeftOut[] = [],
@@ -82,6 +87,7 @@ function measured(
   const selection: Selection = {
     ...{ agent, model, task, from: entries[0]?.seq ?? 1, to: entries.at(-1)?.seq ?? 0 },
     ...(called === true ? { called: task } : {}),
+    ...(entries.some(({ messages }) => messages.some(({ memoryOf }) => memoryOf !== undefined)) ? { user } : {}),
     ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
     ...(isCut ? { isCut } : {}),
     ...(leftOut.length === 0 ? {} : { leftOut }),

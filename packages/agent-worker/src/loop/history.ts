@@ -7,6 +7,7 @@
 import {
   BoundedMap,
   type Dispatch,
+  entriesFor,
   messagesOf,
   newestSummary,
   ownForm,
@@ -57,7 +58,7 @@ export class Histories {
   }
 
   /** @param tokensMax reading stops here, if no summary comes before @throws TriadError if pages are missing or do not link */
-  async load({ conversation, events, eventsTotal, root }: Dispatch, tokensMax: number): Promise<History> {
+  async load({ conversation, events, eventsTotal, root, user }: Dispatch, tokensMax: number): Promise<History> {
     const kept = this.kept.get(conversation) ?? [];
     const entries: Entry[] = [];
     let page = events;
@@ -78,7 +79,8 @@ export class Histories {
     }
     entries.reverse();
     this.kept.set(conversation, entries, bytes);
-    return { summary, entries, isCut: seq >= (summary?.from ?? 1) };
+    const shown = entriesFor(entries, user);
+    return { summary: newestSummary(shown), entries: shown, isCut: seq >= (summary?.from ?? 1) };
   }
 
   private async entryOf(event: TranscriptEvent): Promise<Entry> {

@@ -7,6 +7,7 @@
  */
 import {
   type ConversationMessage,
+  hasPrivateCalls,
   type Json,
   leftOutWords,
   type MessagePart,
@@ -15,6 +16,7 @@ import {
   TRANSFER,
   TriadError,
   textOf,
+  withMemoryOf,
 } from "@triad/protocol";
 import { refusedMessage } from "../authoring/guardrails.ts";
 import { finishResult, handoffResult, withExtras } from "../authoring/results/step-result.ts";
@@ -107,7 +109,10 @@ function triadSays({ dispatch }: RoundPorts, part: MessagePart, model?: string):
   return { role: "triad", by: dispatch.agent, ...(model === undefined ? {} : { model }), parts: [part] };
 }
 
-const stored = ({ dispatch }: RoundPorts, messages: readonly ConversationMessage[]): string => roundText(messages, dispatch.level ?? 0);
+function stored({ dispatch: { user, userFacts, level = 0 }, generation }: RoundPorts, messages: readonly ConversationMessage[]): string {
+  const hasMemory = user !== undefined && userFacts !== undefined;
+  return roundText(hasMemory ? withMemoryOf(user, messages, generation.toolFacts.privateCalls) : messages, level);
+}
 
 function goOn(ports: RoundPorts, messages: readonly ConversationMessage[], goesOn: "round" | "summary" = "round"): StepResult {
   return withExtras(handoffResult({ to: ports.dispatch.agent }), { round: stored(ports, messages), goesOn });
@@ -117,6 +122,8 @@ function goOn(ports: RoundPorts, messages: readonly ConversationMessage[], goesO
 async function summaryOf(answer: Answer, from: number, ports: RoundPorts): Promise<readonly ConversationMessage[]> {
   const { dispatch } = ports;
   const history = await ports.history();
+  const { user } = dispatch;
+  const isPrivate = user !== undefined && answer.isShared !== true && hasPrivateCalls(history.entries);
   const { covered, entries } = ownRounds(history, dispatch);
   const summary: MessagePart = {
     ...{ type: "summary", text: `A summary of the earlier conversation: ${answer.text}`, from, request: requestOf(history, dispatch) },
@@ -127,7 +134,7 @@ async function summaryOf(answer: Answer, from: number, ports: RoundPorts): Promi
   return [
     ...[...learnedLimits(history)].map(([model, tokens]) => triadSays(ports, { type: "left-out", events: [], tokens }, model)),
     ...leftOutIn(answer).map((part) => triadSays(ports, part, answer.model)),
-    triadSays(ports, summary),
+    { ...triadSays(ports, summary), ...(isPrivate && { memoryOf: user }) },
   ];
 }
 

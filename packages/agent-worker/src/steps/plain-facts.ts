@@ -1,5 +1,6 @@
 import type { Json } from "@triad/protocol";
 import { deepFreeze } from "../core/index.ts";
+import { watchUserFacts } from "../effects/call-marks.ts";
 
 /** The facts as a step's code gets them. */
 export function plainFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
@@ -7,5 +8,5 @@ export function plainFacts(given: Readonly<Record<string, Json>>): Readonly<Reco
   const facts = Object.create(null) as Record<string, Json>;
   // Sorted by name, so that they serialize the same however many dispatches brought them.
   for (const name of Object.keys(given).sort()) facts[name] = deepFreeze(given[name] as Json);
-  return Object.freeze(facts);
+  return Object.freeze(watchUserFacts(facts));
 }

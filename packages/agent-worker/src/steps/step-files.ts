@@ -1,7 +1,19 @@
 /** Reads and stores files for a step, in parts, through any coordinator. */
 import { randomUUID } from "node:crypto";
 import { buffer } from "node:stream/consumers";
-import { BoundedMap, type Dispatch, type FileView, fileNameOf, idIn, isFileId, limits, nameIn, spaceOf, TriadError } from "@triad/protocol";
+import {
+  BoundedMap,
+  type Dispatch,
+  type FileView,
+  fileNameOf,
+  idIn,
+  isFileId,
+  limits,
+  nameIn,
+  spaceOf,
+  TriadError,
+  type WriteFile,
+} from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
 import { FileReadings, type FileSource, pageAt } from "../files/file-readings.ts";
 import type { ReadableFiles, WholeFile } from "../models/shown-files.ts";
@@ -12,6 +24,7 @@ const TRIES = 3;
 const CACHE_BYTES_MAX = 48 * 1024 * 1024;
 
 type Asker = Pick<Dispatch, "task" | "conversation">;
+type Attaching = Pick<WriteFile, "attach" | "atCommit">;
 
 export class StepFiles {
   private readonly reader: TranscriptReader;
@@ -89,7 +102,7 @@ export class StepFiles {
   }
 
   /** @throws TriadError */
-  async write({ task }: Asker, content: FileContent, name: string, attach: boolean): Promise<FileView> {
+  async write({ task }: Asker, content: FileContent, name: string, how: Attaching): Promise<FileView> {
     const isContent = typeof content === "string" || content instanceof Uint8Array || content instanceof Blob;
     if (!isContent || typeof name !== "string")
       throw new TriadError("TRIAD_STEP_INVALID", "turn.file needs a text, a Uint8Array or a Blob, and then a name");
@@ -97,14 +110,14 @@ export class StepFiles {
     if (blob.size > limits.FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE");
     for (let tries = 1; ; tries++) {
       try {
-        return await this.send({ task, upload: randomUUID(), name: fileNameOf(name), attach }, blob);
+        return await this.send({ task, upload: randomUUID(), name: fileNameOf(name), ...how }, blob);
       } catch (error) {
         if (tries === TRIES || !(error instanceof TriadError && error.retryable)) throw error;
       }
     }
   }
 
-  private async send(about: { task: string; upload: string; name: string; attach: boolean }, blob: Blob): Promise<FileView> {
+  private async send(about: Pick<WriteFile, "task" | "upload" | "name"> & Attaching, blob: Blob): Promise<FileView> {
     for (let from = 0, at = {}; ; from += limits.FILE_PART_BYTES) {
       const to = from + limits.FILE_PART_BYTES;
       const bytes = new Uint8Array(await blob.slice(from, to).arrayBuffer());

@@ -10,6 +10,7 @@ import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
 import { checkResult } from "../authoring/results/step-result.ts";
 import type { AgentTriple } from "../core/index.ts";
+import { recordsMarks } from "../effects/call-marks.ts";
 import type { Halt } from "../effects/effect-call.ts";
 import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../effects/step-failure.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
@@ -31,6 +32,9 @@ export interface RunnerEvents {
   started(fence: number): void;
   ended(fence: number, outcome: StepOutcome): void;
 }
+
+/** The most that the reference to a file takes in a command. */
+const FILE_BYTES = 1_280;
 
 const NOTHING_SPENT = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
@@ -218,6 +222,7 @@ export class StepRunner {
       const output = exactChoice(said, dispatch);
       checkChoice(output, dispatch);
       const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
+      const files = turn.effectsSoFar?.files.checked() ?? (dispatch.effects?.length ? [] : undefined);
       return {
         kind: "finished",
         output,
@@ -227,7 +232,8 @@ export class StepRunner {
         serviceMs: this.serviceMs(held),
         next,
         ...extras,
-        bytes,
+        ...(files !== undefined && recordsMarks(dispatch) ? { files } : {}),
+        bytes: bytes + (files?.length ?? 0) * FILE_BYTES,
         ...(quality === undefined ? {} : { quality }),
         ...(turn.viewReport === undefined ? {} : { view: turn.viewReport }),
       };

@@ -1,10 +1,10 @@
-import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
+import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AskOptions, EffectOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
-import type { JournalPorts, StepJournal } from "../effects/effect-call.ts";
+import type { JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import { drawnSoFar } from "../effects/guesses/randomness.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
@@ -173,13 +173,15 @@ export abstract class TurnBase {
     await sleep(time, this.callEffects("sleep"));
   }
 
-  protected callEffects(what: string): StepJournal {
+  protected callEffects(what: string): EffectJournal {
     this.randomness.turnOff(what);
     return this.effects;
   }
 
   async ask(question: string, options: AskOptions = {}): Promise<never> {
     this.checkNames("ask", options);
+    if (options.inChat === "user" && (this.dispatch.level ?? 0) < 4)
+      throw new TriadError("TRIAD_NOT_AVAILABLE", 'turn.ask: `inChat: "user"` needs feature level 4 (see `triad level`)');
     this.randomness.turnOff("ask");
     // The type follows from the schema, which has been checked.
     return (await askPerson(question, options, this.effects)) as never;

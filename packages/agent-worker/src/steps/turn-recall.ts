@@ -2,6 +2,7 @@
 import { type Dispatch, TriadError } from "@triad/protocol";
 import type { Recalled, RecallOptions } from "../authoring/file-types.ts";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
+import { markPrivate } from "../effects/call-marks.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { within } from "../effects/within.ts";
@@ -42,6 +43,7 @@ const textsOf = (messages: readonly { readonly text: string }[]): readonly strin
 async function recallOfUser(query: string, k: number, cosinesOf: CosinesOf, ports: RecallPorts): Promise<readonly Recalled[]> {
   const { dispatch, memory } = ports;
   needsMemory(dispatch, 'turn.recall with `of: "user"`');
+  markPrivate();
   const search = (): Promise<readonly Place[]> => findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
   const effects = ports.effects();
   // Within a tool, the tool's own result is recorded.

@@ -34,7 +34,6 @@ import type {
   Typed,
 } from "../authoring/turn.ts";
 import { isPinned } from "../effects/step-rules.ts";
-import { within } from "../effects/within.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
 import type { LinePorts } from "../tools/call-limits.ts";
@@ -44,6 +43,7 @@ import { fileInOrder } from "./event-order.ts";
 import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
 import { TurnBase } from "./turn-base.ts";
+import { makeFile } from "./turn-file.ts";
 import { TurnLoop } from "./turn-loop.ts";
 import { holdsText, TurnModels } from "./turn-models.ts";
 import { recall } from "./turn-recall.ts";
@@ -179,12 +179,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   async file(content: FileContent, name: string, { attach = true }: FileOptions = {}): Promise<FileView> {
-    const { dispatch, surroundings } = this;
-    const write = async (): Promise<FileView> => fileInOrder(await surroundings.memory.files.write(dispatch, content, name, attach));
-    const effects = this.callEffects("file");
-    // Within a tool, the tool's own result is recorded.
-    if (within.getStore() === effects) return write();
-    return (await effects.run({ kind: "note", name: "turn.file", input: { name }, onDoubt: "sameKey" }, write)) as FileView;
+    return makeFile(content, name, attach, {
+      dispatch: this.dispatch,
+      files: this.surroundings.memory.files,
+      effects: this.callEffects("file"),
+    });
   }
 
   get choice(): RoutingTurn["choice"] {

@@ -18,10 +18,15 @@ export function needsMemory({ user, userFacts }: Dispatch, what: string): void {
   if (userFacts === undefined) throw new TriadError("TRIAD_STEP_INVALID", `${what} needs a team with \`memory: true\``);
 }
 
-async function page(reader: TranscriptReader, { task }: Dispatch, before: number, most: number): Promise<readonly Exchange[]> {
+interface Page {
+  readonly exchanges: readonly Exchange[];
+  readonly begunAt?: number;
+}
+
+async function page(reader: TranscriptReader, { task }: Dispatch, before: number, most: number): Promise<Page> {
   const reply = await reader.ask({ kind: "readMemory", task, before, most });
   if (reply.kind !== "memory") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator did not send the user's memory");
-  return reply.exchanges;
+  return reply;
 }
 
 export interface Search {
@@ -33,14 +38,14 @@ export interface Search {
 /** Best first. */
 export async function findPlaces(reader: TranscriptReader, dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Place[]> {
   const all: Exchange[] = [];
-  for (let more = true; more; ) {
-    const older = await page(reader, dispatch, all.at(-1)?.n ?? Number.MAX_SAFE_INTEGER, limits.EXCHANGES_MAX);
-    all.push(...older);
-    more = older.length > 0;
+  for (let before: number | undefined = Number.MAX_SAFE_INTEGER; before !== undefined; ) {
+    const { exchanges, begunAt = 0 }: Page = await page(reader, dispatch, before, limits.EXCHANGES_MAX);
+    // The transcript has those of this conversation.
+    all.push(...exchanges.filter(({ conversation, at }) => conversation !== dispatch.conversation || at < begunAt));
+    before = exchanges.at(-1)?.n;
   }
   // The messages of a conversation stand together, so that they are neighbours.
   const conversations = Map.groupBy(all, ({ conversation }) => conversation);
-  conversations.delete(dispatch.conversation);
   const messages = [...conversations.values()].flat().flatMap(({ n, task, conversation, input, agent, output }) => [
     { n, task, conversation, isAnswer: true, by: agent, text: output },
     { n, task, conversation, isAnswer: false, by: "user", text: input },
@@ -56,7 +61,7 @@ export async function findPlaces(reader: TranscriptReader, dispatch: Dispatch, {
 /** What has been removed since the search is left out. */
 export async function readPlaces(reader: TranscriptReader, dispatch: Dispatch, places: readonly Place[]): Promise<readonly Recalled[]> {
   const found = places.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
-    const [exchange] = await page(reader, dispatch, n + 1, 1);
+    const [exchange] = (await page(reader, dispatch, n + 1, 1)).exchanges;
     if (exchange?.task !== task) return [];
     const { at, agent, input, output, conversation } = exchange;
     const said = isAnswer ? ({ type: "step", by: agent, text: output } as const) : ({ type: "opened", by: "user", text: input } as const);

@@ -43,7 +43,8 @@ function rulesOf({ schema, choices, deadline, otherwise, inChat }: AskOptions): 
   const rules = {
     ...(choices === undefined ? {} : { choices: checkedChoices(choices) }),
     ...(schema === undefined ? {} : jsonSchemaOf(schema)),
-    ...(inChat === true ? { inChat } : {}),
+    ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
+    ...(inChat === "user" ? { onlyUser: true as const } : {}),
     ...(deadline === undefined ? {} : { withinMs: millisecondsOf(deadline) }),
     ...(otherwise === undefined ? {} : { otherwise: valueToText(otherwise, "otherwise") }),
   };

@@ -6,6 +6,7 @@
 import { isErrorCode, type Json, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
+import { callMarks, newMarks } from "../effects/call-marks.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { approved, type WantedCall } from "./approval.ts";
 import { type LinePorts, placeFor } from "./call-limits.ts";
@@ -27,6 +28,13 @@ export interface ToolUse extends WantedCall {
 
 /** Returns the tool's result, recorded or new. @throws ToolRefused, what the tool threw, and the journal's own errors */
 export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+  const marks = newMarks();
+  const result = await callMarks.run(marks, () => callMarked(wanted, ports));
+  if (marks.isPrivate) ports.toolFacts.privateCalls.add(wanted.toolCallId);
+  return result;
+}
+
+async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { name, tool } = wanted;
   const { execute } = tool;
   if (execute === undefined) throw new TriadError("TRIAD_STEP_INVALID", `the tool "${name}" has no \`execute\`, so it can't be called`);

@@ -3,8 +3,9 @@
  * whichever ends first. So calls that run together don't see each other's changes.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { FactsDelta, Json } from "@triad/protocol";
+import { type FactsDelta, type Json, limits } from "@triad/protocol";
 import { factsOf } from "../authoring/results/step-result.ts";
+import { markPrivate, unmarked, watchUserFacts } from "../effects/call-marks.ts";
 
 type Facts = Readonly<Record<string, Json>>;
 
@@ -21,6 +22,8 @@ export interface CallFacts {
 export class ToolFacts {
   private readonly known: () => Facts;
   private readonly kept: FactsDelta[] = [];
+  /** The model's ids of the calls that have used the memory of the task's user. */
+  readonly privateCalls: Set<string> = new Set();
 
   constructor(known: () => Facts) {
     this.known = known;
@@ -35,20 +38,22 @@ export class ToolFacts {
   next(): CallFacts {
     const { changed } = this;
     const place = this.kept.push({}) - 1;
-    const before = (): Facts => Object.fromEntries(Object.entries({ ...this.known(), ...changed }).filter(([, value]) => value !== null));
+    const before = (): Facts =>
+      unmarked(() => Object.fromEntries(Object.entries({ ...this.known(), ...changed }).filter(([, value]) => value !== null)));
     let latest: { copy?: Record<string, Json> } = {};
     return {
       begin: () => {
         const own: typeof latest = {};
         latest = own;
         return () => {
-          own.copy ??= Object.assign(Object.create(null) as Record<string, Json>, structuredClone(before()));
+          own.copy ??= watchUserFacts(Object.assign(Object.create(null) as Record<string, Json>, structuredClone(before())));
           return own.copy;
         };
       },
-      changes: () => (latest.copy === undefined ? undefined : differences(before(), latest.copy)),
+      changes: () => unmarked(() => latest.copy && differences(before(), latest.copy)),
       keep: (changes) => {
         this.kept[place] = changes;
+        if (Object.keys(changes).some((name) => name.startsWith(limits.USER_FACT_PREFIX))) markPrivate();
       },
     };
   }

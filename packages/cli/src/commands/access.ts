@@ -1,6 +1,6 @@
 /** `triad keys`, `triad spaces` and `triad audit`. */
-import type { DeedView, SpaceView } from "@triad/client";
-import { duration, RIGHTS, type Right, TriadError, usd } from "@triad/protocol/words";
+import type { DeedView, KeyRequest, SpaceView } from "@triad/client";
+import { ALL_RIGHTS, duration, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note, table } from "../output.ts";
@@ -19,11 +19,11 @@ function taken<T>(flag: string, parsed: Parsed<T>): T {
   throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
 }
 
-function rightsOf(words: string): readonly Right[] {
+function rightsOf(words: string): KeyRequest["can"] {
   const wanted = words.split(",").map((word) => word.trim());
-  const unknown = wanted.find((word) => !(RIGHTS as readonly string[]).includes(word));
-  if (unknown !== undefined) throw new TriadError("TRIAD_USAGE", `--can knows ${RIGHTS.join(", ")}, not "${unknown}"`);
-  return RIGHTS.filter((right) => wanted.includes(right));
+  const unknown = wanted.find((word) => !(ALL_RIGHTS as readonly string[]).includes(word));
+  if (unknown !== undefined) throw new TriadError("TRIAD_USAGE", `--can knows ${ALL_RIGHTS.join(", ")}, not "${unknown}"`);
+  return ALL_RIGHTS.filter((right) => wanted.includes(right));
 }
 
 /** The secret alone goes to stdout, so that scripts can store it. */
@@ -56,7 +56,13 @@ export async function runKeysList(flags: Flags): Promise<number> {
     data(
       table(
         ["KEY", "CAN", "ADDED", "EXPIRES", "MADE BY"],
-        keys.map((key) => [key.key, key.can.join(" "), key.addedAt, key.expiresAt ?? "never", key.madeBy ?? "unknown"]),
+        keys.map((key) => [
+          key.key,
+          [...(key.chat ? ["chat"] : []), ...key.can].join(" "),
+          key.addedAt,
+          key.expiresAt ?? "never",
+          key.madeBy ?? "unknown",
+        ]),
       ),
     );
   return EXIT.done;

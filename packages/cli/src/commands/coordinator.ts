@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
+import { chatRules } from "../chat-settings.ts";
 import { isSupervised } from "../cluster/cluster-children.ts";
 import { ClusterFiles, readIdentityFile } from "../cluster/cluster-files.ts";
 import { readCoordinatorFolder } from "../cluster/coordinator-folder.ts";
@@ -171,6 +172,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     checkStore: flags.checkStore === true,
     ...(token === undefined ? {} : { token }),
     signIn,
+    chat: chatRules(),
     mcpModelApproves: settings.mcpModelApproves,
     mcpStrict: settings.mcpStrict,
     trustedOrigins: settings.httpOrigins,

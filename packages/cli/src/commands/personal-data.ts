@@ -40,6 +40,12 @@ async function find(flags: WhoseFlags): Promise<Found> {
 async function ofUser(client: TriadClient, user: string, space: string | undefined): Promise<Omit<Found, "client">> {
   const isWanted = (id: string): boolean => space === undefined || spaceOf(id) === space;
   const conversations = new Set<string>();
+  try {
+    for await (const id of client.users.conversations(user, space ? { space } : {})) if (isWanted(id)) conversations.add(id);
+  } catch (error) {
+    ofEarlierRelease(error);
+  }
+  // That list lacks the tasks of feature level 3.
   await eachTask(client, { user, ...(space ? { space } : {}) }, ({ conversation }) => {
     if (isWanted(conversation)) conversations.add(conversation);
     return true;
@@ -55,8 +61,8 @@ async function ofUser(client: TriadClient, user: string, space: string | undefin
   return { conversations, schedules, remembered: people[0] };
 }
 
-/** Such a cluster remembers nobody. */
-function ofEarlierRelease(error: unknown): readonly UserView[] {
+/** Such a cluster has no such list. */
+function ofEarlierRelease(error: unknown): readonly never[] {
   if (error instanceof TriadError && error.code === "TRIAD_ROUTE_NOT_FOUND") return [];
   throw error;
 }
@@ -109,13 +115,20 @@ async function stepsOf(client: TriadClient, { task, steps }: TaskView): Promise<
   }
 }
 
+const OPEN: readonly string[] = ["queued", "running", "waiting"];
+
+const isGone = (error: unknown): boolean => error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
+
 /** Before anything is deleted. The cluster checks each conversation again. */
 async function refuseIfBusy(client: TriadClient, { user }: WhoseFlags, conversations: ReadonlySet<string>): Promise<void> {
   if (user === undefined) return;
-  await eachTask(client, { user, status: ["queued", "running", "waiting"] }, ({ task, conversation }) => {
-    if (!conversations.has(conversation)) return true;
-    throw new TriadError("TRIAD_CONVERSATION_BUSY", `task ${task} has not ended; cancel it first. Nothing was deleted`, { task });
-  });
+  // The open task of a shared conversation may be somebody else's.
+  for (const id of conversations) {
+    const found = await client.conversation(id, { last: 1 }).catch((error: unknown) => (isGone(error) ? undefined : Promise.reject(error)));
+    const { task } = found?.tasks.find(({ status }) => OPEN.includes(status)) ?? {};
+    if (task !== undefined)
+      throw new TriadError("TRIAD_CONVERSATION_BUSY", `task ${task} has not ended; cancel it first. Nothing was deleted`, { task });
+  }
 }
 
 export async function runDataDelete(flags: WhoseFlags): Promise<number> {
@@ -128,8 +141,7 @@ export async function runDataDelete(flags: WhoseFlags): Promise<number> {
       await client.removeConversation(id);
     } catch (error) {
       // It was removed with the conversation that had called it.
-      const isGone = error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
-      if (!isGone || flags.user === undefined) throw error;
+      if (!isGone(error) || flags.user === undefined) throw error;
     }
   }
   // Last, because a task that ends adds to it.

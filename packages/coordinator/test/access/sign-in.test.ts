@@ -98,6 +98,7 @@ describe("a person's token", () => {
       who,
       can: ["read"],
       space: "",
+      name: "sub" in claims ? claims.sub : "7",
       subject: "sub" in claims ? claims.sub : "7",
       until: NOW + HOUR * 1000,
     });
@@ -118,6 +119,7 @@ describe("a person's token", () => {
       { rightsClaim: "https://example.com/can" },
       { can: ["read"] },
     ],
+    ["the role that the operator has named", { roles: ["customer"] }, { chatRole: "customer" }, { can: [], mayChat: true }],
     ["a space", { org: "acme" }, { spaceClaim: "org" }, { space: "acme" }],
     ["all spaces", { org: "*" }, { spaceClaim: "org" }, { space: "" }],
   ])("may name rights and a space by %s", async (_what, claims, options, expected) => {
@@ -125,7 +127,18 @@ describe("a person's token", () => {
   });
 
   it.each([
+    ["email", { email: "anna@example.com", email_verified: true }, "anna@example.com"],
+    ["email", { email: "anna@example.com" }, undefined],
+    ["account.id", { account: { id: "a-7" } }, "a-7"],
+    ["account", { account: ["a-7"] }, undefined],
+    ["sub", { sub: "x".repeat(65) }, undefined],
+  ])("whose user is in %s of %j names %s", async (userClaim, claims, name) => {
+    expect((await signIn({ userClaim }).people.callerOf(await token(claims))).name).toBe(name);
+  });
+
+  it.each([
     ["no rights", { roles: ["admin"] }, {}, /claim "roles" .* none of the rights read, submit, answer, operate/],
+    ["a role that is only called chat", { roles: ["chat", "triad-chat"] }, {}, /no role of TRIAD_OIDC_CHAT_ROLE/],
     ["no claim at all", { roles: undefined }, {}, /claim "roles"/],
     ["no space although spaces are set", {}, { spaceClaim: "org" }, /claim "org" .* must name one space/],
     ["two spaces", { org: ["acme", "beta"] }, { spaceClaim: "org" }, /must name one space/],

@@ -124,6 +124,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { user, space, facts: {}, exchanges: [] };
   }
 
+  async userConversations(): ReturnType<ReadApi["userConversations"]> {
+    return { conversations: [] };
+  }
+
   usersNamed(): readonly never[] {
     return [];
   }

@@ -189,3 +189,15 @@ it("a conversation of 2,000 tasks is deleted, and takes no message meanwhile", {
   expect(state.one(openTask("next", { conversation: "c" })).code).toBe("TRIAD_NOT_READY");
   expect(remains(state, AT)).toEqual([]);
 });
+
+it("a user with 2,000 exchanges, whose tasks keep replaced facts, is forgotten in pieces", { timeout: 120_000 }, () => {
+  const state = begun();
+  state.one(finished(state, "t"));
+  for (let n = 0; n < 2_000; n++) {
+    state.one(openTask(`t${n}`, { conversation: "c", user: "ada", assign: [pick(state, `t${n}`, 1, "alice", "w1")] }));
+    state.one(finished(state, `t${n}`, { facts: { "user:seat": n } }));
+  }
+  state.one({ type: "ForgetUser", space: "", user: "ada" });
+  expect(remains(state, AT).filter((kind) => /^(user|said|trace|holder|unknow)$/.test(kind))).toEqual([]);
+  expect(state.task("t1999")).toBeDefined();
+});

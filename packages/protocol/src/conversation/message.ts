@@ -51,6 +51,8 @@ export interface ResultPart extends FromProvider {
   readonly output: ToolOutput;
   /** The tool has made this output for the model, with `toModelOutput`. */
   readonly isConverted?: true;
+  /** The call has used the memory that `memoryOf` names. */
+  readonly isPrivate?: true;
   /** The pictures that a provider's tool has made. The output has these references where it had their bytes. */
   readonly files?: readonly FileView[];
 }
@@ -108,6 +110,8 @@ export interface ConversationMessage {
   readonly by: string;
   /** The person who wrote it, if the request has named one. */
   readonly user?: string;
+  /** Its task had the memory of this user. The tasks of others get less of it (private-parts.ts). */
+  readonly memoryOf?: string;
   /** The model that wrote it, or that it replies to. Absent if that makes no difference, as for a plain answer. */
   readonly model?: string;
   /** The answer was stopped, and this is what its reader had seen. */

@@ -24,7 +24,7 @@ function ownPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
     return call;
   }
   if (part.type !== "tool-result") return part;
-  const { isConverted: _, ...result } = part;
+  const { isConverted: _, isPrivate: _private, ...result } = part;
   // A provider may need to know who made the call.
   const { providerOptions } = calls.find(({ toolCallId }) => toolCallId === part.toolCallId) ?? {};
   return { ...result, output: escapedJson(part.output), ...(providerOptions && { providerOptions }) } as PromptPart;

@@ -11,6 +11,8 @@ export interface Selection extends Reader {
   /** The first and the last event of the history. */
   readonly from: number;
   readonly to: number;
+  /** The user whose private parts it has. */
+  readonly user?: string | undefined;
   /** Earlier events are missing, and no summary covers them. */
   readonly isCut?: true | undefined;
   /** Set if the model is asked for a summary: the first event that it does not cover. */

@@ -6,19 +6,38 @@
  * G2: Without TRIAD_API_TOKEN (loopback only), whoever shows no key is the owner. A text that looks like a key must be one.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
-import { KEY_PREFIX, type Right, spaceOf, TriadError } from "@triad/protocol";
+import { KEY_PREFIX, limits, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
+import { needsLevel } from "../../rules/released/older-levels.ts";
 import { OWNER, UNCHECKED } from "../../rules/state/audit.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
+
+/** What the operator allows callers with the right `chat`. */
+export interface ChatRules {
+  /** The agents that they may ask by name. */
+  readonly agents: readonly string[];
+  /** For each person. */
+  readonly tasksPerMinute: number;
+}
+
+const CHAT_RULES_DEFAULT: ChatRules = { agents: [], tasksPerMinute: limits.CHAT_TASKS_PER_MINUTE_DEFAULT };
 
 export interface Caller {
   /** Its name in the audit log. */
   readonly who: string;
   readonly can: readonly Right[];
+  /** It has the right `chat` too. */
+  readonly mayChat?: true;
   /** The only space that it may use. Empty: all spaces. */
   readonly space: string;
   /** Of a person who has signed in: their id at the provider. Unlike an address, it never changes, and never goes to somebody else. */
   readonly subject?: string;
+  /** Of a person who has signed in: their name as a `user`, if their token has one. */
+  readonly name?: string;
+  /** The person for whom it acts in this request, with the right `chat`. It then reaches only what that person owns (owners.ts). */
+  readonly user?: string;
+  /** Set with `user`. */
+  readonly chat?: ChatRules;
   /** Of the holder of a key: the digest of its secret. */
   readonly key?: string;
   /** When the key or the token expires, in milliseconds since the epoch. */
@@ -42,9 +61,10 @@ export const digestOfSecret = (secret: string): string => createHash("sha256").u
 export interface GuardOptions {
   /** TRIAD_API_TOKEN */
   readonly token?: string | undefined;
-  readonly state: Pick<StateReader, "accessKey">;
+  readonly state: Pick<StateReader, "accessKey" | "level">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly hasLeader: () => boolean;
+  readonly chat?: ChatRules | undefined;
   /** Checks the tokens of people. Absent if they can't sign in. */
   readonly signIn?: { callerOf(token: string, local?: readonly string[]): Promise<Caller> } | undefined;
 }
@@ -76,6 +96,20 @@ export class Guard {
     throw new TriadError("TRIAD_UNAUTHORIZED");
   }
 
+  /**
+   * The caller as it acts for one person: the one who has signed in, or the one that the holder of a key names.
+   * @throws TriadError TRIAD_USER_MISSING, TRIAD_FORBIDDEN, TRIAD_NOT_AVAILABLE
+   */
+  forUser(caller: Caller, named: string | undefined): Caller & { readonly user: string } {
+    const { state, chat = CHAT_RULES_DEFAULT } = this.options;
+    needsLevel(4, state.level(), 'The right "chat" can be used');
+    const user = caller.subject === undefined ? named : caller.name;
+    if (user !== undefined) return { ...caller, user, chat };
+    if (caller.subject === undefined)
+      throw new TriadError("TRIAD_USER_MISSING", `${caller.who} acts for one person. Name that person in the header Triad-User.`);
+    throw new TriadError("TRIAD_FORBIDDEN", `The token of ${caller.who} has no valid name in the claim of TRIAD_OIDC_USER_CLAIM.`);
+  }
+
   private holderOf(digest: string): Caller {
     const { state, clock, hasLeader } = this.options;
     if (!hasLeader()) throw new TriadError("TRIAD_NO_LEADER", "Keys can't be checked while this coordinator knows no leader."); // Follows G1.
@@ -84,6 +118,7 @@ export class Guard {
     if (key.expiresAt !== null && key.expiresAt <= clock.wallMs()) {
       throw new TriadError("TRIAD_UNAUTHORIZED", `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`);
     }
-    return { who: key.id, can: key.can, space: spaceOf(key.id), key: digest, ...(key.expiresAt === null ? {} : { until: key.expiresAt }) };
+    const rights = { can: key.can, ...(key.chat && { mayChat: key.chat }) };
+    return { who: key.id, ...rights, space: spaceOf(key.id), key: digest, ...(key.expiresAt === null ? {} : { until: key.expiresAt }) };
   }
 }

@@ -22,6 +22,10 @@ export interface SignInOptions {
   readonly rightsClaim: string;
   /** If absent, people see all spaces. */
   readonly spaceClaim?: string;
+  /** The claim with the person's name as a `user`. Default: `sub`. */
+  readonly userClaim?: string;
+  /** The role that gives the right `chat`. If absent, none does: a provider may have a role of that name for another purpose. */
+  readonly chatRole?: string;
   /** The address of the MCP server as its clients know it. If absent, only its addresses on loopback count. */
   readonly mcpUrl?: string;
   /** The MCP server refuses tokens that are only meant for `clientId`. */
@@ -105,7 +109,13 @@ export class SignIn {
     if (!isForServer && !wasIssuedTo(clientId, payload))
       throw new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: it was not issued to the client "${clientId}".`);
     const { sub: subject = "", exp = 0 } = payload;
-    return { ...this.personOf(payload), subject, until: Math.min(Math.floor(exp * 1_000), TIME_MAX) };
+    const name = userIn(payload, this.options.userClaim ?? "sub");
+    return {
+      ...this.personOf(payload),
+      ...(name === undefined ? {} : { name }),
+      subject,
+      until: Math.min(Math.floor(exp * 1_000), TIME_MAX),
+    };
   }
 
   /** Read once. After a failure, the next request tries again. */
@@ -141,17 +151,22 @@ export class SignIn {
   }
 
   private personOf(claims: JWTPayload): Caller {
-    const { rightsClaim, spaceClaim } = this.options;
+    const { rightsClaim, spaceClaim, chatRole } = this.options;
     const who = nameOf(claims);
     const words = wordsIn(claimOf(claims, rightsClaim));
     const can = RIGHTS.filter((right) => words.includes(right) || words.includes(`triad-${right}`));
+    const mayChat = chatRole !== undefined && words.includes(chatRole);
+    const rights = { can, ...(mayChat && { mayChat }) };
     const refuse = (why: string): TriadError => new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
-    if (can.length === 0) throw refuse(`the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}.`);
-    if (spaceClaim === undefined) return { who, can, space: "" };
+    if (can.length === 0 && !mayChat)
+      throw refuse(
+        `the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
+      );
+    if (spaceClaim === undefined) return { who, ...rights, space: "" };
     const [space = "", ...more] = spacesIn(claims, spaceClaim);
-    if (space === ALL_SPACES && more.length === 0) return { who, can, space: "" };
+    if (space === ALL_SPACES && more.length === 0) return { who, ...rights, space: "" };
     if (more.length > 0 || !isSpace(space)) throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
-    return { who, can, space };
+    return { who, ...rights, space };
   }
 
   /** Whether the provider failed, or the token has a key that it does not know. */
@@ -190,9 +205,19 @@ function wasIssuedTo(client: string, claims: JWTPayload): boolean {
 /** The name of a key may look like `web@acme`, but never like this. */
 const EMAIL = /^[^\s\p{C}@]+@[^\s\p{C}@]+\.[^\s\p{C}@]+$/u;
 
-/** The e-mail address if the provider says that it has checked it, else the subject. Some providers say so with a text. */
-function nameOf({ email, email_verified: isVerified, sub = "" }: JWTPayload): string {
-  const isKnown = typeof email === "string" && EMAIL.test(email) && (isVerified === true || isVerified === "true");
+/** Some providers say so with a text. */
+const hasCheckedEmail = ({ email_verified: isVerified }: JWTPayload): boolean => isVerified === true || isVerified === "true";
+
+/** At many providers, people can enter any address. So one that is not checked names nobody. */
+function userIn(claims: JWTPayload, claim: string): string | undefined {
+  const name = claim === "email" && !hasCheckedEmail(claims) ? undefined : claimOf(claims, claim);
+  return typeof name === "string" && name !== "" && name.length <= limits.NAME_LENGTH_MAX && name.isWellFormed() ? name : undefined;
+}
+
+/** The e-mail address if the provider says that it has checked it, else the subject. */
+function nameOf(claims: JWTPayload): string {
+  const { email, sub = "" } = claims;
+  const isKnown = typeof email === "string" && EMAIL.test(email) && hasCheckedEmail(claims);
   return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(0, limits.KEY_LENGTH_MAX);
 }
 

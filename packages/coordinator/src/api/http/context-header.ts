@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { unescape as unescapeUrl } from "node:querystring";
 import { parsedJson, type RuntimeContext, TriadError } from "@triad/protocol";
+import { checkContext } from "../access/chat-rules.ts";
 import type { Caller } from "../access/guard.ts";
 import { runtimeContext } from "./shapes/requests.ts";
 
@@ -13,6 +14,7 @@ const contexts = new WeakMap<Caller, RuntimeContext>();
 export function withContextOf(headers: IncomingHttpHeaders, caller: Caller): Caller {
   const header = headers[HEADER];
   if (header === undefined) return caller;
+  checkContext(caller, header);
   const read = runtimeContext.safeParse(parsedJson(unescapeUrl(String(header))));
   if (!read.success)
     throw new TriadError(

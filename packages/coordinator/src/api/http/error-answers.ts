@@ -55,9 +55,11 @@ function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, " ");
 }
 
-/** A limit of a space knows when it ends. */
+/** A limit of a space or of a person knows when it ends. */
 function secondsToWait({ code, details }: TriadError): number {
-  const { retryAt = 0 } = (code === "TRIAD_SPACE_LIMIT" ? (details ?? {}) : {}) as { readonly retryAt?: number };
+  const { retryAt = 0 } = (code === "TRIAD_SPACE_LIMIT" || code === "TRIAD_USER_LIMIT" ? (details ?? {}) : {}) as {
+    readonly retryAt?: number;
+  };
   return Math.max(RETRY_AFTER_SECONDS, Math.ceil((retryAt - Date.now()) / 1_000));
 }
 

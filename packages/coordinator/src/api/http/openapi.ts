@@ -85,10 +85,10 @@ export async function describeRoutes(routes: readonly RouteOptions[], options: {
       const { schema, url } = transform(route);
       const needs = needsOf(route.route);
       if (needs === undefined) return { url, schema: { ...schema, security: [] } };
-      const { inSpaces, right } = needs;
+      const { inSpaces, right, forUsers } = needs;
       // The document's own `security` says whether the cluster has a token at all.
       const access = options.secured ? { security: [{ bearer: [right] }] } : {};
-      return { url, schema: { ...schema, ...access, "x-right": right, "x-in-spaces": inSpaces } };
+      return { url, schema: { ...schema, ...access, "x-right": right, "x-in-spaces": inSpaces, "x-for-users": forUsers } };
     },
     transformObject,
   });

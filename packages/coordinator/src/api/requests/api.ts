@@ -15,6 +15,8 @@ export interface AskedEffect {
   readonly questionId?: string;
   /** The person who answers. */
   readonly by?: string;
+  /** The sender may answer only a question with `inChat`. */
+  readonly onlyInChat?: boolean;
 }
 
 /** A person's answer: a verdict, or a text that is converted to a value the question allows. */

@@ -23,6 +23,11 @@ export async function forgetConversation({ state, clock, write }: ForgetPorts, c
     if (pace.took()) await pace.rest();
   }
   await write({ type: "ForgetConversation", conversation, who });
+  await untilForgotten({ state, clock });
+}
+
+/** Waits until all that was deleted on request is gone. @throws TriadError TRIAD_UNKNOWN_OUTCOME */
+export async function untilForgotten({ state, clock }: Omit<ForgetPorts, "write">): Promise<void> {
   let last = { seq: -1, atMs: 0 };
   while (state.meta().oldestTask === 0) {
     if (state.meta().seq !== last.seq) last = { seq: state.meta().seq, atMs: clock.monotonicMs() };

@@ -1,5 +1,6 @@
 /** Builds the request of a round again, with the function that made it. */
 import {
+  entriesFor,
   type Json,
   jsonBeginning,
   messagesOf,
@@ -40,6 +41,7 @@ export async function requestView(
     entries.push({ ...event, messages: messagesOf({ ...event, text }) });
     if (pace.took(text.length)) await pace.rest();
   }
-  const messages = promptOf(openingOf(known, entries, selection), piecesOf(entries, selection), selection);
+  const shown = entriesFor(entries, selection.user);
+  const messages = promptOf(openingOf(known, shown, selection), piecesOf(shown, selection), selection);
   return { instructions, tools, settings, messages: messages as unknown as Json[] };
 }

@@ -20,6 +20,8 @@ export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | und
     const question = task === undefined ? undefined : chatQuestion(tx, task);
     if (question === undefined) continue;
     const { effect, ...asker } = question;
+    // With `byUser`, the sender could not follow another person's task.
+    if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined) continue;
     try {
       return { ...asker, n: effect.n, value: spokenValue(effect, command.input) };
     } catch (error) {

@@ -2,8 +2,8 @@
 
 import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
-import { allows } from "../../api/access/guard.ts";
-import { idOf } from "../../api/http/access-check.ts";
+import { checkNamed } from "../../api/access/chat-rules.ts";
+import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { sharesChatLists } from "../../rules/released/older-levels.ts";
 import { isUnchecked } from "../../rules/state/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
@@ -57,6 +57,7 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
   const waits = how?.returnImmediately !== true && how?.blocking !== false;
   const { messageId, taskId, contextId } = message;
   const given = { ...ofRequest, ...message.metadata };
+  checkNamed(session.caller, given["user"]);
   const user = inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
   if (taskId) return { ...(await answer(session, taskId, message, session.digest("a2a", messageId), user)), waits };
   const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
@@ -71,7 +72,9 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
     state.request(digestOf(name)) === undefined && tasksOf(state, digestOf()).at(-1)?.user === name;
   const person = user === undefined || sharesChatLists(level()) || isEarlier(user) ? [] : [user];
   const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
-  const facts = Object.keys(given).length === 0 ? {} : { metadata: given };
+  // A person sets no facts, but may say who they are.
+  const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
+  const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
   const observations = observed(referenced(session, message), utf8Length(order.input) + utf8Length(JSON.stringify(facts)));
   // Only a message without anything else answers a question with `inChat`.
   const more =
@@ -87,17 +90,22 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
 }
 
 function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
-  const tasks = state.conversationTasks(idOf(caller, context)).flatMap(({ task }) => state.task(task) ?? []);
+  const tasks = state.conversationTasks(conversationOf(caller, context)).flatMap(({ task }) => state.task(task) ?? []);
   const open = tasks.flatMap((task) => openQuestions(state, task));
   return open.some(({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true);
 }
 
 /** What the agent is told of the tasks that the message refers to. It knows those of its own conversation. */
-function referenced({ ports: { state }, caller }: Session, { referenceTaskIds, contextId }: Message): readonly Said[] {
+function referenced(session: Session, { referenceTaskIds, contextId }: Message): readonly Said[] {
+  const {
+    caller,
+    ports: { state },
+  } = session;
   return (referenceTaskIds ?? []).flatMap((name) => {
-    const task = isId(name) && allows(caller, "read") ? state.task(idOf(caller, name)) : undefined;
-    if (task === undefined) return [{ by: "reference", text: "The message refers to a task that is not known here." }];
-    if (contextId && task.conversation === idOf(caller, contextId)) return [];
+    const task = isId(name) && session.may("read") ? state.task(idOf(caller, name)) : undefined;
+    if (task === undefined || !reaches(caller, { task }))
+      return [{ by: "reference", text: "The message refers to a task that is not known here." }];
+    if (contextId && task.conversation === conversationOf(caller, contextId)) return [];
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
     const input = task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
     return [
@@ -108,8 +116,9 @@ function referenced({ ports: { state }, caller }: Session, { referenceTaskIds, c
 
 async function answer(session: Session, name: string, message: Message, key: string, user?: string): Promise<Omit<Taken, "waits">> {
   const { state } = session.ports;
+  const { contextId } = message;
   const task = await session.find(name);
-  if (message.contextId && idOf(session.caller, message.contextId) !== task.conversation)
+  if (contextId && ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation))
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);
   if (answersTo(state, task).some((id) => id === shared || id === key)) return { task: task.id };

@@ -4,7 +4,8 @@
  * A task has one artifact. In a stream, it holds the text of the current step, and at the end the task's output. So a client gets the same answer with and
  * without a stream.
  */
-import { nameIn, type Part, type TaskStatus } from "@triad/protocol";
+import type { Part, TaskStatus } from "@triad/protocol";
+import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
@@ -38,8 +39,8 @@ export class ShownTask {
     const { conversation } = session.ports.reads.found(taskId);
     this.session = session;
     this.isOlder = isOlder;
-    // A client that has chosen the id expects it back without the name of its space.
-    this.ids = { taskId, contextId: session.caller.space === "" ? conversation : nameIn(conversation) };
+    // A client that has chosen the id expects it back without its space and its owner.
+    this.ids = { taskId, contextId: nameOfConversation(session.caller, conversation) };
   }
 
   /** @param complaint why the last answer was refused */

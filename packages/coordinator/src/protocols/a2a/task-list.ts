@@ -6,7 +6,7 @@
  */
 import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
-import { idOf } from "../../api/http/access-check.ts";
+import { conversationOf, reaches } from "../../api/access/owners.ts";
 import { taskFilter } from "../../api/http/shapes/task-filter.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import { openQuestions } from "../parts/questions.ts";
@@ -80,15 +80,17 @@ async function partOf(
 ): Promise<{ readonly found: readonly TaskRecord[]; readonly next?: string | undefined }> {
   const reads = await ports.reads.current();
   const recordsOf = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
-    rows.flatMap(({ task }) => ports.state.task(task) ?? []);
-  if (context !== "") return { found: isId(context) ? recordsOf(ports.state.conversationTasks(idOf(caller, context))) : [] };
+    rows.flatMap(({ task }) => ports.state.task(task) ?? []).filter((task) => reaches(caller, { task }));
+  if (context !== "") return { found: isId(context) ? recordsOf(ports.state.conversationTasks(conversationOf(caller, context))) : [] };
   const found = new Map<string, TaskRecord>();
   let next: string | undefined = after;
   for (let pages = 0; pages < PAGES_READ && next !== undefined; pages++) {
-    const given = Object.entries({ status: STATUSES[status]?.join(), space: caller.space, after: next, limit: String(ROWS_READ) });
+    const { space, user = "" } = caller;
+    const given = Object.entries({ status: STATUSES[status]?.join(), space, user, after: next, limit: String(ROWS_READ) });
     const page = await reads.tasks(readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== ""))));
     for (const task of recordsOf(page.tasks)) found.set(task.id, task);
     next = page.next;
   }
-  return { found: [...found.values()], next };
+  // The place where a part ends names a task of anybody, so a person gets only the first part.
+  return { found: [...found.values()], next: caller.user === undefined ? next : undefined };
 }

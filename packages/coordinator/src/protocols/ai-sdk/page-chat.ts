@@ -7,6 +7,7 @@
  */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
+import { reaches } from "../../api/access/owners.ts";
 import { sharesChatLists } from "../../rules/released/older-levels.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -40,7 +41,7 @@ export class PageChat {
     if (user === undefined) return [own, ...lists].reduce(merged);
     const all = [...lists, own].reduce(merged);
     const theirs = all.filter((task) => task.user === user);
-    return theirs.length > 0 ? theirs : all.filter((task) => task.user === undefined);
+    return theirs.length > 0 ? theirs : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
   }
 
   private own(user = ""): string {

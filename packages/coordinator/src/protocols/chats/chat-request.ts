@@ -5,8 +5,9 @@
  * - N2: The chats of somebody who has signed in belong to that person.
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { encodeCanonical, limits, TriadError } from "@triad/protocol";
+import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
+import { headerName, userIn } from "../../api/http/name-headers.ts";
 import type { Sha256 } from "../../ports.ts";
 import type { ChatFile } from "./chat-files.ts";
 
@@ -62,21 +63,9 @@ export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
 /** @throws TriadError TRIAD_BAD_REQUEST */
 export function namesIn(headers: IncomingHttpHeaders): ChatNames {
   return {
-    chat: nameIn(headers, "triad-chat", CHAT_ID_LENGTH_MAX) ?? nameIn(headers, "x-openwebui-chat-id", CHAT_ID_LENGTH_MAX),
-    user: nameIn(headers, "triad-user", limits.NAME_LENGTH_MAX) ?? nameIn(headers, "x-openwebui-user-id", limits.NAME_LENGTH_MAX),
+    chat: headerName(headers, "triad-chat", CHAT_ID_LENGTH_MAX) ?? headerName(headers, "x-openwebui-chat-id", CHAT_ID_LENGTH_MAX),
+    user: userIn(headers),
   };
-}
-
-/** A header has only ASCII, so other characters are percent-encoded. An empty one names nothing. */
-function nameIn(headers: IncomingHttpHeaders, header: string, lengthMax: number): string | undefined {
-  let name: string;
-  try {
-    name = decodeURIComponent(String(headers[header] ?? ""));
-  } catch (cause) {
-    throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} must be percent-encoded. Write % as %25.`, undefined, { cause });
-  }
-  if (name.length > lengthMax) throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} may have at most ${lengthMax} characters.`);
-  return name === "" ? undefined : name;
 }
 
 /** Who owns what has a name of its own. Follows N1 and N2. */

@@ -9,6 +9,7 @@
  * - C5: In a chat with an id, the same message after the same history asks for another answer. That never repeats a tool without a word (regenerated.ts).
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
+import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -61,6 +62,7 @@ class ChatMessage {
 
   constructor(ports: AdapterPorts, request: ChatRequest) {
     const { caller, said, after, repeats, idempotencyKey } = request;
+    checkSpeakers(caller, said);
     this.ports = ports;
     this.request = request;
     this.session = new Session(ports, caller);
@@ -215,12 +217,12 @@ class ChatMessage {
     follows?: string,
     namesAgent = true,
   ): Promise<string> {
-    const { said, agent } = this.request;
-    const { user } = namesOf(this.request);
+    const { said, agent, caller } = this.request;
+    const { user = this.ports.level() < 4 ? undefined : caller.name } = namesOf(this.request);
     const input = inputOf(said);
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
-    const files = await storeFiles(this.ports, this.request.caller.space, last, earlier);
+    const files = await storeFiles(this.ports, caller, last, earlier);
     const attached = [...earlier, ...last].filter((file) => files.has(file));
     const observations = observed(history, utf8Length(input), attached);
     const order = {
@@ -231,7 +233,7 @@ class ChatMessage {
     };
     const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }) };
     const task = await this.session.open(order, sender, usersMessages(history, observations, attached));
-    if (task !== follows) await noteOpener(this.ports, this.request.caller, task);
+    if (task !== follows) await noteOpener(this.ports, caller, task);
     return task;
   }
 }

@@ -6,6 +6,7 @@
  * - E3: If the person is known, all that fit are their own. Then those with the same system messages come first, and an open question comes before those that
  *   are over.
  */
+import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
@@ -34,7 +35,16 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
   // In the Responses API, a task has a message for each round.
   const before = said.slice(0, said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1);
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
-    chosen(search, fitting(state, tasks, message), names, before);
+    chosen(
+      search,
+      fitting(
+        state,
+        tasks.filter((task) => reaches(caller, { task })),
+        message,
+      ),
+      names,
+      before,
+    );
   const own = tasksOf(state, digests.chat(before));
   const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
   if (isNamedAnew && own.length > 0) return choose(own, namesOf(request));

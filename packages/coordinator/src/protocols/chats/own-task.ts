@@ -1,6 +1,7 @@
 /** Whether a task that a request names by its id belongs to the chat of the person who sends the request. */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
+import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "./chat-request.ts";
@@ -17,6 +18,8 @@ export async function noteOpener(ports: AdapterPorts, caller: Caller, task: stri
 
 /** It is another person's only if both the request and the task name one. @param user the user that the request names */
 export function isOwnTask(ports: AdapterPorts, caller: Caller, user: string | undefined, task: TaskRecord): boolean {
+  // A person's task may be in a conversation that others share. The next task would get their messages.
+  if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation })) return false;
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;
   if (user !== undefined && (task.user ?? user) !== user) return false;
   const opener = caller.subject === undefined ? undefined : openerOf(ports, task.id);

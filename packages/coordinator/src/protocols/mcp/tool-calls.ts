@@ -4,7 +4,6 @@
  */
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
-import { allows } from "../../api/access/guard.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { endingOf } from "../../api/views/task-summary.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
@@ -136,7 +135,7 @@ async function resultOf(session: Session, { task, complaint, notice, was }: Begu
 const hasFailed = (task: TaskRecord): boolean => task.error !== null && endingOf(task).steeredBy === undefined;
 
 const showsForm = (session: Session, question: Question, { hasForms }: Client): boolean =>
-  hasForms && session.mayAnswer(question) && allows(session.caller, "read");
+  hasForms && session.mayAnswer(question) && session.may("read");
 
 async function* progress(session: Session, task: string, signal: AbortSignal): AsyncGenerator<string> {
   const late = new AbortController();

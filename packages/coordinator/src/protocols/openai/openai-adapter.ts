@@ -2,6 +2,7 @@
 
 import type { Part } from "@triad/protocol";
 import { isId, TriadError } from "@triad/protocol";
+import { mayAsk } from "../../api/access/chat-rules.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import { ableAgents } from "../../rules/state/candidates.ts";
@@ -28,7 +29,7 @@ export function openAiAdapter(ports: AdapterPorts): ProtocolAdapter {
   const adapter = new OpenAiAdapter(ports);
   return {
     operations: {
-      listModels: () => adapter.models(),
+      listModels: (call) => adapter.models(call),
       createChatCompletion: (call) => adapter.complete(call),
       createResponse: (call) => adapter.respond(call),
     },
@@ -43,9 +44,11 @@ class OpenAiAdapter {
     this.ports = ports;
   }
 
-  async models(): Promise<object> {
+  async models({ request }: AdapterCall): Promise<object> {
     await this.ports.reads.current();
-    const agents = ableAgents(this.ports.state, [], "user").slice(0, MODELS_MAX);
+    const agents = ableAgents(this.ports.state, [], "user")
+      .filter((name) => mayAsk(request.caller, name))
+      .slice(0, MODELS_MAX);
     const ids = ["triad", ...agents.map((name) => `triad/${name}`)];
     return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
   }

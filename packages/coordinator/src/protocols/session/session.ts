@@ -1,4 +1,4 @@
-/** What every protocol adapter does with tasks for one caller. The caller's rights and space are checked here, so that no adapter has its own rules. */
+/** What every protocol adapter does with tasks for one caller. The caller's rights, its space and what its person owns are checked here, so that no adapter has its own rules. */
 import {
   type ClientProtocol,
   type EarlierMessage,
@@ -11,8 +11,10 @@ import {
   type TeamManifest,
   TriadError,
 } from "@triad/protocol";
+import { mayAsk, requestOf } from "../../api/access/chat-rules.ts";
 import { allows, type Caller } from "../../api/access/guard.ts";
-import { idOf, inSpaceOf } from "../../api/http/access-check.ts";
+import { idOf, reached, reaches } from "../../api/access/owners.ts";
+import { inSpaceOf } from "../../api/http/access-check.ts";
 import { contextOfCaller } from "../../api/http/context-header.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { wordOf } from "../../api/http/routes/effect-routes.ts";
@@ -59,16 +61,25 @@ export class Session {
 
   /** Differs between callers. */
   digest(...content: readonly unknown[]): string {
-    return this.ports.sha256(encodeCanonical([this.caller.who, this.caller.space, JSON.stringify(content)]));
+    return this.ports.sha256(encodeCanonical([this.caller.who, this.caller.space, ...this.person(), JSON.stringify(content)]));
   }
 
   /** For what names a task or a conversation, and so can't be mistaken. It stays the same with another key. */
   sharedDigest(...content: readonly unknown[]): string {
-    return this.ports.sha256(encodeCanonical([ownerOf(this.caller), JSON.stringify(content)]));
+    return this.ports.sha256(encodeCanonical([ownerOf(this.caller), ...this.person(), JSON.stringify(content)]));
+  }
+
+  private person(): readonly string[] {
+    return this.caller.user === undefined ? [] : [this.caller.user];
+  }
+
+  /** A person may read what they own. */
+  may(right: Right): boolean {
+    return allows(this.caller, right) || (right === "read" && this.caller.user !== undefined);
   }
 
   needs(right: Right, what: string): void {
-    if (!allows(this.caller, right))
+    if (!this.may(right))
       throw new TriadError("TRIAD_FORBIDDEN", `${what} needs the right "${right}", which ${this.caller.who} lacks.`, { right });
   }
 
@@ -82,22 +93,32 @@ export class Session {
   /** Callers of a space see only the names and the descriptions. @param only the one agent that is wanted */
   agents(only?: string): readonly ShownAgent[] {
     const { state } = this.ports;
-    if (!allows(this.caller, "read")) return [];
-    const names = ableAgents(state, [], "user").filter((name) => name === (only ?? name));
+    if (!this.may("read")) return [];
+    const names = ableAgents(state, [], "user").filter((name) => name === (only ?? name) && mayAsk(this.caller, name));
+    const seesAll = this.caller.space === "" && this.caller.user === undefined;
     return names.slice(0, AGENTS_SHOWN).map((name) => {
       const manifest = state.agent(name)?.manifest;
-      const { capabilities = {}, examples = [] } = (this.caller.space === "" ? manifest : undefined) ?? {};
+      const { capabilities = {}, examples = [] } = (seesAll ? manifest : undefined) ?? {};
       return { name, description: manifest?.description, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
     });
   }
 
-  /** Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too. */
+  /**
+   * Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too.
+   * @param order the adapter makes its `observations`, so it must check their speakers (`checkSpeakers`)
+   */
   async open(order: SubmitRequest, sender?: RequestSender, history: readonly EarlierMessage[] = []): Promise<string> {
-    const { commands, reads } = this.ports;
+    const { commands, reads, state } = this.ports;
     const refusal = submitRefusal(order);
     if (refusal !== undefined) throw refusal;
-    const from = { space: this.caller.space, history, ...(sender === undefined ? {} : { sender }) };
-    const { task } = await commands.submit({ ...inSpaceOf(this.caller, order), ...contextOfCaller(this.caller) }, from);
+    const { caller } = this;
+    const { observations, ...asked } = order;
+    const allowed = { ...requestOf(caller, asked), ...(observations === undefined ? {} : { observations }) };
+    // A chat that began with another key goes on in its conversation, although that has no owner.
+    const followed = caller.user === undefined || sender?.follows === undefined ? undefined : state.task(sender.follows);
+    const goesOn = followed !== undefined && followed.conversation === order.conversation && reaches(caller, { task: followed });
+    const from = { space: caller.space, chat: caller.chat, history, ...(sender === undefined ? {} : { sender }) };
+    const { task } = await commands.submit({ ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) }, from);
     await reads.current();
     return task;
   }
@@ -121,7 +142,7 @@ export class Session {
   async find(name: string): Promise<TaskRecord> {
     this.needs("read", "Following a task");
     if (!isId(name)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${quoted(name)}`);
-    return (await this.ports.reads.current()).found(idOf(this.caller, name));
+    return reached(this.caller, (await this.ports.reads.current()).found(idOf(this.caller, name)));
   }
 
   async standing(id: string): Promise<Standing> {
@@ -151,7 +172,9 @@ export class Session {
    */
   async answer(question: Question, value: Json, request: string, by?: string): Promise<string | undefined> {
     const { task, n, asked, member, questionId } = question;
-    if (!this.mayAnswer(question)) this.needs("answer", "Answering this question");
+    const { state } = this.ports;
+    const isOthers = state.effect(task, asked, member, n)?.answer?.onlyUser === true && by !== state.task(task)?.user;
+    if (!this.mayAnswer(question) || isOthers) this.needs("answer", "Answering this question");
     const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by }) };
     const given = effectBodySchema.safeParse(typeof value === "string" ? { answer: value } : { done: value });
     if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;

@@ -6,6 +6,8 @@ export interface AccessKeyRecord {
   readonly id: string;
   readonly digest: string;
   readonly can: readonly Right[];
+  /** It has the right `chat` too. From level 4 on. */
+  readonly chat?: true;
   readonly addedAt: number;
   /** Log time, or null. */
   readonly expiresAt: number | null;

@@ -7,7 +7,7 @@ import type { AccessKeyRecord } from "./access-records.ts";
 import { type Application, ok, refused } from "./application.ts";
 import { keys } from "./keys.ts";
 
-export function addKey(app: Application, { key: id, digest, can, lifetimeMs, maker, until, who }: AddKey): CommandResult {
+export function addKey(app: Application, { key: id, digest, can, chat, lifetimeMs, maker, until, who }: AddKey): CommandResult {
   const known = app.tx.accessKeys();
   const same = known.find((key) => key.id === id);
   if (same?.digest === digest) return { outcome: "duplicate" };
@@ -18,6 +18,7 @@ export function addKey(app: Application, { key: id, digest, can, lifetimeMs, mak
   const ends = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter((at) => at !== undefined);
   const record: AccessKeyRecord = {
     ...{ id, digest, can, addedAt: app.at, expiresAt: ends.length === 0 ? null : Math.min(...ends) },
+    ...(chat === undefined ? {} : { chat }),
     ...(who === undefined ? {} : { madeBy: who }),
     ...(maker === undefined ? {} : { maker }),
   };

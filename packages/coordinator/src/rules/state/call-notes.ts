@@ -16,10 +16,12 @@ import {
   outputOf,
   parsedJson,
   utf8Length,
+  withMemoryOf,
 } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
+import { userNamesIn } from "./user-facts.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
@@ -40,7 +42,7 @@ export function callText(agent: string, effect: EffectRecord): string {
 export function withCalls(
   app: Application,
   conversation: ConversationRecord,
-  { id, step, strategy }: TaskRecord,
+  { id, step, strategy, user }: TaskRecord,
   heading: string,
 ): ConversationRecord {
   const agent = step?.members[0]?.agent;
@@ -50,7 +52,14 @@ export function withCalls(
     .effects(id, step.n, 0)
     .filter((effect, i, all) => isShown(effect, all.slice(i + 1)) && effect.undone !== true && effect.undoes === undefined);
   const lengthMax = Math.floor(RESULTS_LENGTH_MAX / Math.min(CALLS_SHOWN, effects.length));
-  const calls = effects.map((effect) => lineOf(agent, effect, lengthMax));
+  const isPrivate = ({ outcome }: EffectRecord): boolean =>
+    user !== undefined &&
+    outcome?.kind === "returned" &&
+    (outcome.isPrivate === true || userNamesIn(app.tx, app.tx.task(id), outcome.facts ?? {}).length > 0);
+  // Everybody in the conversation gets the text.
+  const calls = effects.map((effect) =>
+    isPrivate(effect) ? `${agent} called ${calledName(effect)}, which used the user's memory.` : lineOf(agent, effect, lengthMax),
+  );
   if (calls.length === 0) return conversation;
   const made = effects
     .slice(-CALLS_SHOWN)
@@ -60,7 +69,15 @@ export function withCalls(
     { role: "tool", by: agent, parts: made.map(({ input: _, ...result }) => ({ type: "tool-result", ...result })) },
     ...(heading === "" ? [] : [noteOf(heading)]),
   ];
-  return withNote(app, conversation, { task: id, step: step.n, heading, calls, facts: {}, messages });
+  const ids = new Set(effects.slice(-CALLS_SHOWN).flatMap((effect, i) => (isPrivate(effect) ? [String(i)] : [])));
+  return withNote(app, conversation, {
+    task: id,
+    step: step.n,
+    heading,
+    calls,
+    facts: {},
+    messages: withMemoryOf(user ?? "", messages, ids),
+  });
 }
 
 export const noteOf = (text: string): ConversationMessage => ({ role: "triad", by: CLUSTER_VOICE, parts: [{ type: "note", text }] });

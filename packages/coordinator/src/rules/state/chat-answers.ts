@@ -21,7 +21,8 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   if (seen !== undefined) return seen;
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
-  const result = effectResolved(app, { type: "EffectResolved", ...place, verdict: { kind: "done", value }, request, assign });
+  const by = command.user === undefined ? {} : { by: command.user };
+  const result = effectResolved(app, { type: "EffectResolved", ...place, ...by, verdict: { kind: "done", value }, request, assign });
   // Somebody else answered first, so this is an ordinary message.
   if (result.outcome !== "ok") return openTask(app, command);
   const key = command.key ?? command.task;
@@ -32,9 +33,9 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   if (conversation !== undefined) {
     // Recorded together with its question, because "four" alone means nothing to a later reader.
     const asked = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
-    const by = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
+    const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
     const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
-    const withQuestion = app.append(conversation, { ...about, by, text: asked?.question ?? "" });
+    const withQuestion = app.append(conversation, { ...about, by: agent, text: asked?.question ?? "" });
     app.putConversation(app.append(withQuestion, { ...about, by: "user", ...labelsOf(command), text: input, ...takeFiles(app, command) }));
     const asker = app.tx.task(follow);
     if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });

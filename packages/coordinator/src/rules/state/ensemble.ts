@@ -18,6 +18,7 @@ import {
 } from "@triad/protocol";
 import { aggregate, type MemberVote, plainText, VOTE_WEIGHT_MAX, type Vote } from "../aggregation/aggregate.ts";
 import { joinFacts } from "../aggregation/join-facts.ts";
+import { filesField } from "./answer-files.ts";
 import type { Application } from "./application.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { answerText, eventText } from "./bodies.ts";
@@ -142,7 +143,11 @@ function commitVote(
   const next: NextMove = { kind: "finish" };
   if (!vote.enough) {
     const error = noMajority(task, voted);
-    commitStep(app, task, winner.member, { ...winner.partial, output: "", facts: {} }, next, { ...closed, error, share: vote.share });
+    commitStep(app, task, winner.member, { ...winner.partial, output: "", facts: {}, files: [] }, next, {
+      ...closed,
+      error,
+      share: vote.share,
+    });
     return;
   }
   const isVote = aggregationOf(verdict.aggregate).kind === "vote";
@@ -208,7 +213,8 @@ function settleJoin(
     const answer = answers.find((one) => one.member === member);
     return memberOf(member, answer, answer === undefined ? "failed" : "answered");
   });
-  // A judge's choice brings the facts of the chosen answer.
+  // A judge's choice brings the facts and the files of the chosen answer.
+  const files = kind === "merge" ? answers.flatMap(({ partial }) => partial.files ?? []) : [];
   const all = kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
   const { facts, contradictions } = joinFacts(all);
   const others = learnOthers(app, answers, last);
@@ -218,7 +224,7 @@ function settleJoin(
     app,
     task,
     last.member,
-    { ...last.partial, facts },
+    { ...last.partial, facts, files },
     { kind: "handoff", ...by },
     { picks, missing: [], members, others, verdict, joins: true },
   );
@@ -256,5 +262,6 @@ function memberOf(member: Member, answer: Answer | undefined, outcome: StepMembe
     outcome,
     output: answer?.partial.output ?? null,
     ...(Object.keys(facts).length === 0 ? {} : { facts }),
+    ...filesField(answer?.partial.files ?? []),
   };
 }

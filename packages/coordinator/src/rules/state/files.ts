@@ -12,11 +12,13 @@ import {
   type OpenTask,
   spaceOf,
 } from "@triad/protocol";
+import { TOO_MANY_FILES } from "./answer-files.ts";
 import { type Application, ok, refused } from "./application.ts";
 import { withCallers } from "./callers.ts";
 import { listExpiry, unlistExpiry } from "./expiries.ts";
 import type { FileRecord, StoredRecord, UploadRecord } from "./file-records.ts";
 import { keys } from "./keys.ts";
+import { noteFileOwner, noteUploader, ownsFile } from "./owners.ts";
 import type { TaskRecord } from "./records.ts";
 import type { StateReader } from "./state-reader.ts";
 
@@ -71,7 +73,7 @@ export function expireUpload(app: Application, object: string): void {
   if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
 }
 
-export function addFile(app: Application, { object, file, made, replaces }: AddFile): CommandResult {
+export function addFile(app: Application, { object, file, made, replaces, user }: AddFile): CommandResult {
   const { tx } = app;
   const known = fileOf(tx, file.id);
   if (tx.get(keys.upload(object)) === undefined)
@@ -90,22 +92,24 @@ export function addFile(app: Application, { object, file, made, replaces }: AddF
   unlistExpiry(app, "file", file.id, record.until);
   listExpiry(app, "file", file.id, until);
   tx.put(keys.file(file.id), { ...record, until });
+  if (user !== undefined) noteUploader(app, user, file.id, until);
   // A called agent makes its files for its callers too.
   for (const task of maker === undefined ? [] : withCallers(tx, maker)) {
-    holdFiles(app, task.conversation, [file]);
-    if (made?.attach === true && task.phase !== "ended") app.putTask({ ...task, outputFiles: [...othersOf(task, file), file] });
+    holdFiles(app, task, [file]);
+    if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
+      app.putTask({ ...task, outputFiles: [...othersOf(task, file), file] });
   }
   return ok;
 }
 
-/** A file replaces an earlier one with its name. So a step that is replayed adds no second one. */
+/** A file replaces an earlier one with its name. */
 const othersOf = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
   outputFiles.filter(({ name }) => name !== file.name);
 
 function makerRefusal(tx: StateReader, task: TaskRecord | undefined, file: FileView, attach: boolean): CommandResult | undefined {
   if (task === undefined || task.phase === "ended") return refused("TRIAD_CANCELLED", "the task has ended");
   if (!attach || withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)) return undefined;
-  return refused("TRIAD_STEP_INVALID", `an answer may have ${limits.FILES_MAX} files; store further ones with \`attach: false\``);
+  return refused(TOO_MANY_FILES.code, TOO_MANY_FILES.message);
 }
 
 export function dropObjects(app: Application, { objects, abandoned }: DropObjects): CommandResult {
@@ -116,23 +120,24 @@ export function dropObjects(app: Application, { objects, abandoned }: DropObject
   return ok;
 }
 
-/** Returns why a request can't have its files. A file of another space does not exist for it. */
-export function filesRefusal(tx: StateReader, { task, files = [] }: Pick<OpenTask, "task" | "files">): CommandResult | undefined {
-  const missing = files.find(({ id }) => spaceOf(id) !== spaceOf(task) || fileOf(tx, id) === undefined);
+/** Returns why a request can't have its files. A file of another space does not exist for it. Nor does another person's, with `byUser`. */
+export function filesRefusal(tx: StateReader, { task, files = [], user = "", byUser }: OpenTask): CommandResult | undefined {
+  const isForeign = (id: string): boolean => spaceOf(id) !== spaceOf(task) || (byUser !== undefined && !ownsFile(tx, user, id));
+  const missing = files.find(({ id }) => isForeign(id) || fileOf(tx, id) === undefined);
   return missing && refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, { file: missing.id });
 }
 
 /** Gives a request's files to its conversation. Returns them as a field for its input or its event. */
-export function takeFiles(app: Application, { conversation, files = [] }: OpenTask): { readonly files?: readonly FileView[] } {
-  const found = files.flatMap(({ id, name }) => {
+export function takeFiles(app: Application, command: OpenTask): { readonly files?: readonly FileView[] } {
+  const found = (command.files ?? []).flatMap(({ id, name }) => {
     const file = fileOf(app.tx, id);
     return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
   });
-  holdFiles(app, conversation, found);
+  holdFiles(app, command, found);
   return found.length === 0 ? {} : { files: found };
 }
 
-function holdFiles(app: Application, conversation: string, files: readonly FileView[]): void {
+function holdFiles(app: Application, { conversation, user }: Pick<TaskRecord, "conversation" | "user">, files: readonly FileView[]): void {
   const { tx } = app;
   for (const { id } of files) {
     const { until, ...file } = fileOf(tx, id) as FileRecord;
@@ -140,6 +145,7 @@ function holdFiles(app: Application, conversation: string, files: readonly FileV
     unlistExpiry(app, "file", id, until);
     if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at });
     tx.put(keys.file(id), { ...file, uses: file.uses + Number(isNew) });
+    noteFileOwner(app, conversation, user, id);
   }
 }
 

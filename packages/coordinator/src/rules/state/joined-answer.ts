@@ -25,6 +25,7 @@ export function joinedAnswer(
   const choice = choiceOf(answerText(partial.output), agents);
   if (typeof choice === "string") return { code: "TRIAD_CHOICE_INVALID", message: choice };
   const chosen = answers[agents.indexOf(choice.answer)];
-  const joined = { ...partial, output: chosen?.output ?? "", facts: { ...chosen?.facts, ...partial.facts } };
+  const files = [...(chosen?.files ?? []), ...(partial.files ?? [])];
+  const joined = { ...partial, files, output: chosen?.output ?? "", facts: { ...chosen?.facts, ...partial.facts } };
   return { partial: joined, verdict: { aggregate, chosen: choice.answer, why: choice.why } };
 }

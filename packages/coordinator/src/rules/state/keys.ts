@@ -166,6 +166,15 @@ export const keys = {
   exchange: (person: string, n: number): string => `said/${person}/${padded(n)}`,
   trace: (conversation: string, item: string): string => `trace/${conversation}/${item}`,
   traces: (conversation: string): string => `trace/${conversation}/`,
+  /** The conversations in which somebody of this name has written. */
+  written: (name: string, space?: string): string => `wrote/${name}/${space === undefined ? "" : `${space}/`}`,
+  /** The conversations through which a person has a file. */
+  ownedFile: (person: string, file: string): string => `owns/${person} ${file}/`,
+  /** Leads from a conversation to its record in one of these two lists. */
+  listing: (conversation: string, list: string): string => `listed/${conversation}/${list.replaceAll("/", " ")}`,
+  listings: (conversation: string): string => `listed/${conversation}/`,
+  /** The tasks that a person has opened in this minute. */
+  minute: (person: string): string => `minute/${person}`,
   /** The k-th note of a task about the facts of its user. */
   known: (task: string, k: number): string => `known/${task}/${padded(k)}`,
   /** A task whose notes have a replaced fact of this person or conversation. */
@@ -184,6 +193,9 @@ export const keys = {
   removal: "removal",
   forget: (conversation: string): string => `forget/${conversation}`,
   forgets: "forget/",
+  /** A person whose memory is being removed. */
+  forgetUser: (person: string): string => `unknow/${person}`,
+  forgetUsers: "unknow/",
   /** What retention removes later, oldest first: ended tasks by their end, idempotency keys by their first use. */
   due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padded(at)}/${id}`,
   dues: (kind: DueKind): string => `due/${kind}/`,

@@ -7,6 +7,7 @@
  * - K4: While only workers of the previous release are up, there is no check. They run the guardrails in the first step.
  */
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
+import { filesOfStep, withFiles } from "./answer-files.ts";
 import type { Application } from "./application.ts";
 import { canCheck, isInCheck, isUnchecked } from "./check-state.ts";
 import type { InputRecord } from "./input-records.ts";
@@ -33,7 +34,10 @@ export function finishCheck(app: Application, task: TaskRecord & { readonly step
   admit(
     app,
     task,
-    { ...paid, check: { ...task.check, state: "passed", ...(member.agent === null ? {} : { passedFor: member.agent }) } },
+    {
+      ...(withFiles(paid, filesOfStep(app.tx, command)) ?? paid),
+      check: { ...task.check, state: "passed", ...(member.agent === null ? {} : { passedFor: member.agent }) },
+    },
     command.assign,
   );
 }

@@ -16,6 +16,8 @@ import { keys } from "./keys.ts";
 import { forgetRequests } from "./known-requests.ts";
 import type { Budget, ConversationRemains, RemovalRecord, TaskRemains } from "./long-task-records.ts";
 import { forgetTold } from "./outbox.ts";
+import { noteWriter, unlistConversation } from "./owners.ts";
+import { personOf } from "./person.ts";
 import type { PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import { unlistHolder } from "./replaced-facts.ts";
 import type { OutcomeRecord } from "./score-records.ts";
@@ -24,9 +26,9 @@ import { removeSteps, stepsBeforePage } from "./step-pages.ts";
 import { countTask } from "./task-counts.ts";
 import { removeLastEvents } from "./task-events.ts";
 import { removeNote } from "./user-facts.ts";
-import { personOf } from "./user-memory.ts";
 
-const FILES_AT_ONCE = 32;
+/** Files of a conversation, or its entries in the lists of people. */
+const AT_ONCE = 32;
 
 export function removePartials(app: Application, task: string): void {
   for (const [key, record] of app.tx.list(keys.allPartials(task))) {
@@ -108,6 +110,8 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
   const { id, tasks, events, factChanges = 0 } = conversation;
   tx.remove(keys.conversationTask(id, task.place));
   if (tasks > 1) {
+    // Its message stays. A task of feature level 3 has not noted its user.
+    if (task.parent === undefined) noteWriter(app, id, task.user);
     app.putConversation({ ...conversation, tasks: tasks - 1 });
     return undefined;
   }
@@ -125,9 +129,11 @@ export function removeSome(app: Application, removal: RemovalRecord, budget: Bud
   if (removal.conversation === undefined) return undefined;
   const conversation = removeOfConversation(app, removal.conversation, budget);
   if (conversation.events + conversation.factChanges > 0) return { ...removal, task, conversation };
-  for (let released = FILES_AT_ONCE; released === FILES_AT_ONCE; budget.records -= 4 * released) {
+  for (let released = AT_ONCE; released >= AT_ONCE; budget.records -= 4 * released) {
     if (budget.records <= 0) return { ...removal, task, conversation };
-    released = releaseFiles(app, conversation.id, removal.isForgotten, FILES_AT_ONCE);
+    released = releaseFiles(app, conversation.id, removal.isForgotten, AT_ONCE);
+    // Last, so that a deletion finds the conversation as long as anything of it is left.
+    if (released < AT_ONCE) released += unlistConversation(app, conversation.id, AT_ONCE);
   }
   return undefined;
 }

@@ -34,18 +34,19 @@ export function unlistHolder({ tx }: Application, task: string, person: string):
 /** Goes through the notes of the holders until the budget ends. Returns whether it has reached the last one. */
 export function forgetReplaced(app: Application, source: Source, budget: Budget): boolean {
   const { tx } = app;
-  for (; budget.records > 0; budget.records--) {
-    const [next] = tx.first(keys.holders(nameOf(source)), 1);
-    if (next === undefined) return true;
-    const holder = next[1] as HolderRecord;
+  if (budget.records <= 0) return false;
+  // Read at once, because each search would pass the removed ones again. The budget ends before a full list does.
+  for (const [key, record] of tx.first(keys.holders(nameOf(source)), budget.records)) {
+    const holder = record as HolderRecord;
     // A task that is being removed has no record, and will lose its notes.
     const count = tx.task(holder.task)?.known?.count ?? 0;
     let { done = 0 } = holder;
     for (; done < count && budget.records > 0; budget.records -= 2) forgetInNote(app, source, holder, ++done);
-    if (done < count) tx.put(next[0], { ...holder, done });
-    else tx.remove(next[0]);
+    if (done < count) tx.put(key, { ...holder, done });
+    else tx.remove(key);
+    if (--budget.records <= 0) return false;
   }
-  return false;
+  return true;
 }
 
 function forgetInNote({ tx }: Application, source: Source, { task }: HolderRecord, k: number): void {

@@ -10,6 +10,7 @@ import { listEnd } from "./ended-tasks.ts";
 import { sweepExpiries } from "./expiries.ts";
 import { expireFile, expireUpload } from "./files.ts";
 import { forgetSome, removalOf } from "./forget.ts";
+import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
 import { keys } from "./keys.ts";
 import type { Budget } from "./long-task-records.ts";
 import type { DueRecord, MetaRecord, TaskRecord } from "./records.ts";
@@ -72,7 +73,8 @@ export function removeDue(app: Application, most: number): void {
   // The leader's rehearsal of a command needs none of this.
   if (app.rehearsal) return;
   removeTasks(app, most - removedKeys, { records: most * limits.RECORDS_PER_DUE });
-  if (!isPaused(app.tx.meta(), app.at)) sweepExpiries(app, most, { upload: expireUpload, file: expireFile, user: expireUser });
+  if (!isPaused(app.tx.meta(), app.at))
+    sweepExpiries(app, most, { upload: expireUpload, file: expireFile, user: expireUser, record: ({ tx }, key) => tx.remove(key) });
 }
 
 function removeKeys({ tx, at }: Application, most: number): number {
@@ -106,6 +108,7 @@ function* dueTasks({ tx, at }: Application, most: number): Generator<DueRecord> 
 function removeTasks(app: Application, most: number, budget: Budget): void {
   const { tx } = app;
   const wasForgetting = tx.meta().oldestTask === 0;
+  if (wasForgetting) forgetSomeUsers(app, budget);
   if (wasForgetting) forgetSome(app, budget);
   const begun = removalOf(tx);
   let left = begun && removeSome(app, begun, budget);
@@ -118,7 +121,7 @@ function removeTasks(app: Application, most: number, budget: Budget): void {
   }
   if (left !== undefined) tx.put(keys.removal, left);
   else if (begun !== undefined) tx.remove(keys.removal);
-  const isForgetting = wasForgetting && (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0);
+  const isForgetting = wasForgetting && (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0 || isForgettingUsers(tx));
   const [oldest] = [...tx.first(keys.dues("task"), 1).values()] as DueRecord[];
   const { isRemoving: _, ...meta } = tx.meta();
   tx.put(keys.meta, {

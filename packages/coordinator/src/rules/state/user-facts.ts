@@ -4,6 +4,7 @@
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All starts of a step see them as they were at its first start, whatever other conversations set meanwhile. The task keeps a copy when they have changed.
  * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that were deleted meanwhile stay deleted.
+ * - U4: Once somebody else has answered a question of a task in the chat, that task changes no fact of its user. Nobody knows which facts follow from the answer.
  */
 import { type FactsDelta, limits, spaceOf, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
@@ -11,19 +12,12 @@ import { withCallers } from "./callers.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
 import { provenRetention } from "./memory-retention.ts";
+import { noteWriter } from "./owners.ts";
+import { personOf } from "./person.ts";
 import type { ConversationRecord, TaskRecord } from "./records.ts";
 import { listHolder } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
-import {
-  changeUserFacts,
-  type FactChanges,
-  fitsUser,
-  personOf,
-  personOfTask,
-  retentionIn,
-  USER_FACTS_TOO_LARGE,
-  userOf,
-} from "./user-memory.ts";
+import { changeUserFacts, type FactChanges, fitsUser, personOfTask, retentionIn, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
 import type { KnownRecord, UserFact } from "./user-records.ts";
 import { versionFor, versionOfWorker } from "./version-choice.ts";
 
@@ -73,6 +67,21 @@ export function userNamesIn(tx: StateReader, task: TaskRecord | undefined, delta
   return retentions.includes(undefined) ? [] : names;
 }
 
+/** This person has answered a question of the task in the chat. */
+export function noteAnswerer(app: Application, asker: TaskRecord, by: string): void {
+  const { id, conversation, user = by } = withCallers(app.tx, asker).at(-1) ?? asker;
+  noteWriter(app, conversation, by);
+  const task = app.tx.task(id);
+  if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true }); // Follows U4.
+}
+
+/** The facts that the task may set (U4). */
+export function allowedFacts(tx: StateReader, task: TaskRecord, delta: FactsDelta): FactsDelta {
+  const names = userNamesIn(tx, task, delta);
+  if (names.length === 0 || withCallers(tx, task).at(-1)?.hasOthersAnswer !== true) return delta;
+  return Object.fromEntries(Object.entries(delta).filter(([name]) => !names.includes(name)));
+}
+
 export type FactsSet =
   | { readonly task: TaskRecord; readonly conversation: ConversationRecord; readonly facts: FactsDelta }
   | { readonly error: TaskError };
@@ -82,10 +91,11 @@ export function setFacts(
   app: Application,
   task: TaskRecord,
   before: ConversationRecord,
-  delta: FactsDelta,
+  wanted: FactsDelta,
   origin: FactProvenance,
 ): FactsSet {
   const { tx } = app;
+  const delta = allowedFacts(tx, task, wanted);
   const names = userNamesIn(tx, task, delta);
   if (names.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);

@@ -2,15 +2,16 @@
  * What a team with `memory` keeps of each user: facts, and messages with their answers. Both outlive tasks and conversations. Each has a trace under the
  * conversation that it came from, so that removing the conversation on request removes it too.
  */
-import { type CommandResult, type Exchange, type ForgetUser, limits, type SetUserFacts, spaceOf, utf8Length } from "@triad/protocol";
+import { type CommandResult, type Exchange, limits, type SetUserFacts, spaceOf, utf8Length } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { listExpiry, unlistExpiry } from "./expiries.ts";
 import { factBytes } from "./facts.ts";
 import { heardInput } from "./input-records.ts";
 import { keys } from "./keys.ts";
 import { provenRetention, retentionAtLeast } from "./memory-retention.ts";
+import { personOf } from "./person.ts";
 import type { TaskRecord } from "./records.ts";
-import { forgetReplaced, hasHolders } from "./replaced-facts.ts";
+import { hasHolders } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { TraceRecord, UserFact, UserRecord } from "./user-records.ts";
 import { settingsOf, versionFor } from "./version-choice.ts";
@@ -21,9 +22,6 @@ export const USER_FACTS_TOO_LARGE: { readonly code: "TRIAD_FACTS_TOO_LARGE"; rea
 };
 
 const NOBODY: UserRecord = { facts: {}, version: 0, first: 1, next: 1, exchangeBytes: 0, lastAt: 0, keepMs: 0 };
-
-/** A person is a name within a space. This is both as a part of a key. The name comes first, so that all spaces with it can be listed. */
-export const personOf = (space: string, user: string): string => `${encodeURIComponent(user.toWellFormed())} ${space}`;
 
 /** Undefined if the version has no memory. */
 export const retentionIn = (tx: StateReader, version: string | undefined): number | undefined => settingsOf(tx, version).userRetentionMs;
@@ -46,6 +44,11 @@ export function* exchangesOf(tx: StateReader, person: string, before: number): G
     const exchange = exchangeOf(tx, person, n);
     if (exchange !== undefined) yield exchange;
   }
+}
+
+/** A conversation's id can be used again after retention. Whether the exchange is from the conversation that has its id now. */
+export function isInTranscript(tx: StateReader, { conversation, at }: Exchange): boolean {
+  return tx.conversation(conversation) !== undefined && (tx.event(conversation, 1)?.at ?? Number.POSITIVE_INFINITY) <= at;
 }
 
 function putTrace({ tx }: Application, conversation: string, person: string, item: TraceRecord["item"], isThere: boolean): void {
@@ -116,21 +119,28 @@ export function changeUserFacts(app: Application, person: string, changes: FactC
   putUser(app, person, withFacts(app, person, touched(app, person, task), changes));
 }
 
-/** Remembers a completed task. What agents say to each other and what a guardrail has refused is left out. */
+/** Remembers a completed task, and the messages whose work it has taken over. What agents say to each other and what a guardrail has refused is left out. */
 export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
+  if (app.rehearsal || task.status !== "completed" || task.parent !== undefined || task.refusal === "input") return;
+  const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
+  for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task]) remember(app, asked, agent, output);
+}
+
+/** Each message goes to its own user. */
+function remember(app: Application, task: TaskRecord, agent: string, output: string): void {
   const person = personOfTask(app.tx, task);
-  if (person === undefined || app.rehearsal || task.status !== "completed" || task.parent !== undefined || task.refusal === "input") return;
+  if (person === undefined) return;
   const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
   const user = touched(app, person, task);
-  const { id, conversation, output } = task;
-  const texts = { input: cut(heardInput(app.tx.input(id))), output: cut(typeof output === "string" ? output : (output?.head ?? "")) };
+  const { id, conversation } = task;
+  const texts = { input: cut(heardInput(app.tx.input(id))), output: cut(output) };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
   putTrace(app, conversation, person, exchange.n, true);
   putUser(app, person, { ...user, next: user.next + 1, exchangeBytes: user.exchangeBytes + bytesOf(exchange) });
 }
 
-function forgetItems(app: Application, person: string, items: readonly TraceRecord["item"][]): void {
+export function forgetItems(app: Application, person: string, items: readonly TraceRecord["item"][]): void {
   let user = userOf(app.tx, person);
   if (user === undefined) return;
   for (const item of items) if (typeof item === "number") user = withoutExchange(app, person, user, item);
@@ -152,17 +162,6 @@ export function forgetTraces(app: Application, conversation: string, most: numbe
   }
   for (const [person, own] of items) forgetItems(app, person, own);
   return traces.size;
-}
-
-export function forgetUser(app: Application, { space, user: name }: ForgetUser): CommandResult {
-  const person = personOf(space, name);
-  const user = userOf(app.tx, person) ?? NOBODY;
-  if (user === NOBODY && !hasHolders(app.tx, { person })) return { outcome: "duplicate" };
-  if (app.rehearsal) return ok;
-  const numbers = Array.from({ length: user.next - user.first }, (_, i) => user.first + i);
-  forgetItems(app, person, [...numbers, ...Object.keys(user.facts)]);
-  forgetReplaced(app, { person }, { records: Number.POSITIVE_INFINITY });
-  return ok;
 }
 
 /** An exchange goes when it is old enough. The facts go when the user has been away for that long. */

@@ -45,4 +45,20 @@ export interface HolderRecord {
   readonly done?: number;
 }
 
-export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord | HolderRecord;
+/** An entry in one of a person's lists (owners.ts). That of an upload ends at `until`. From level 4 on, like the types below. */
+export interface OwnedRecord {
+  readonly until: number | null;
+}
+
+/** The list that has an entry for a conversation. */
+export interface ListingRecord {
+  readonly list: string;
+}
+
+/** The tasks that a person has opened in the minute that ends at `until`. */
+export interface MinuteRecord {
+  readonly until: number;
+  readonly tasks: number;
+}
+
+export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord | HolderRecord | OwnedRecord | ListingRecord | MinuteRecord;

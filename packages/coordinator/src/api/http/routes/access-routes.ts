@@ -25,14 +25,20 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/me", {
-    config: { right: "read", inSpaces },
+    config: { right: "read", inSpaces, forUsers: true },
     schema: {
       tags,
       operationId: "getCaller",
       summary: "Who you are, and what you may do.",
       response: { 200: jsonAnswer("The sender of this request.", callerIdentity), ...errorAnswers() },
     },
-    handler: async ({ caller: { who, can, space } }) => ({ who, can: [...can], ...(space === "" ? {} : { space }) }),
+    handler: async ({ caller: { who, can, mayChat, space, user } }) => ({
+      who,
+      can: [...can],
+      ...(mayChat && { chat: mayChat }),
+      ...(space === "" ? {} : { space }),
+      ...(user === undefined ? {} : { user }),
+    }),
   });
 
   routes.post("/v1/keys", {

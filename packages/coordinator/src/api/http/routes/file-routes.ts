@@ -6,6 +6,7 @@ import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { type FileKeeper, fileTooLarge } from "../../../log/files/file-keeper.ts";
 import type { ReadApi } from "../../reads/reads.ts";
+import { spaceFor } from "../access-check.ts";
 import { errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
 import { fileView } from "../shapes/files.ts";
 import { idParamsSchema } from "../shapes/requests.ts";
@@ -51,7 +52,7 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser("*", (_request, _body, done) => done(null));
     scope.withTypeProvider<ZodTypeProvider>().post("/v1/files", {
-      config: { right: "submit", inSpaces: true },
+      config: { right: "submit", inSpaces: true, forUsers: true },
       schema: {
         tags,
         operationId: "uploadFile",
@@ -78,7 +79,7 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
         try {
           return reply
             .code(201)
-            .send(await needed(files).add({ space: caller.space || (query.space ?? ""), name: query.name ?? "", bytes }));
+            .send(await needed(files).add({ space: spaceFor(caller, query), user: caller.user, name: query.name ?? "", bytes }));
         } finally {
           // A body that is half read would keep its connection open, and the coordinator from stopping.
           raw.resume();
@@ -87,7 +88,7 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
     });
   });
   server.withTypeProvider<ZodTypeProvider>().get("/v1/files/:id", {
-    config: { right: "read", inSpaces: true },
+    config: { right: "read", inSpaces: true, forUsers: true },
     exposeHeadRoute: false,
     schema: {
       tags,
@@ -96,8 +97,8 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
       params: idParamsSchema,
       response: { 200: textAnswer("The file.", "application/octet-stream"), ...errorAnswers(...ERRORS, "TRIAD_FILE_NOT_FOUND") },
     },
-    handler: async ({ params: { id } }, reply) => {
-      const file = isFileId(id) ? (await reads.current()).file(id) : undefined;
+    handler: async ({ params: { id }, caller }, reply) => {
+      const file = isFileId(id) ? (await reads.current()).file(id, caller) : undefined;
       if (file === undefined) throw new TriadError("TRIAD_FILE_NOT_FOUND");
       const bytes = Readable.from(await needed(files).read(file), { objectMode: false });
       return reply.headers({ ...DOWNLOAD, "content-type": file.type, "content-length": file.bytes }).send(bytes as never);

@@ -38,6 +38,8 @@ interface AdapterRoute {
   readonly summary: string;
   /** If absent, the route needs no key. */
   readonly right?: Right;
+  /** See access-check.ts. */
+  readonly forUsers?: true;
 }
 
 /** Their bodies may have the bytes of files. */
@@ -46,30 +48,37 @@ const WITH_FILES: ReadonlySet<string> = new Set(["createChatCompletion", "create
 const ROUTES: readonly AdapterRoute[] = [
   {
     ...{ adapter: "openai", method: "GET", url: "/v1/models", operationId: "listModels", right: "read" },
+    forUsers: true,
     summary: "The team and its agents, in OpenAI's format for models.",
   },
   {
     ...{ adapter: "openai", method: "POST", url: "/v1/chat/completions", operationId: "createChatCompletion", right: "submit" },
+    forUsers: true,
     summary: "OpenAI's Chat Completions: a task whose input is the last message.",
   },
   {
     ...{ adapter: "openai", method: "POST", url: "/v1/responses", operationId: "createResponse", right: "submit" },
+    forUsers: true,
     summary: "OpenAI's Responses: the same, with tool calls in the answer.",
   },
   {
     ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat", operationId: "sendChatMessage", right: "submit" },
+    forUsers: true,
     summary: "A message of `useChat` of the AI SDK, or the answer to a question. The stream has the agent's answer.",
   },
   {
     ...{ adapter: "ai-sdk", method: "GET", url: "/v1/chat/:chat/stream", operationId: "resumeChat", right: "read" },
+    forUsers: true,
     summary: "The latest answer of a chat, from its beginning. 204 if the chat has none.",
   },
   {
     ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat/:chat/stop", operationId: "stopChat", right: "submit" },
+    forUsers: true,
     summary: "Cancel the task of a chat.",
   },
   {
     ...{ adapter: "mcp", method: "POST", url: "/mcp", operationId: "callMcp", right: "submit" },
+    forUsers: true,
     summary: "The team as an MCP server, with the tools `ask`, `get`, `answer` and `cancel`.",
   },
   {
@@ -86,6 +95,7 @@ const ROUTES: readonly AdapterRoute[] = [
   },
   {
     ...{ adapter: "a2a", method: "POST", url: "/a2a", operationId: "callA2a", right: "submit" },
+    forUsers: true,
     summary: "A2A 1.0 and 0.3 over JSON-RPC.",
   },
   {
@@ -94,10 +104,12 @@ const ROUTES: readonly AdapterRoute[] = [
   },
   {
     ...{ adapter: "a2a", method: "POST", url: "/agents/:agent/a2a", operationId: "callAgentByA2a", right: "submit" },
+    forUsers: true,
     summary: "A2A with one agent.",
   },
   {
     ...{ adapter: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
+    forUsers: true,
     summary: "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers.",
   },
 ];
@@ -108,7 +120,7 @@ export function registerProtocolRoutes(
   held: HeldRequests,
   streaming: EventStreamOptions,
 ): void {
-  for (const { adapter, method, url, operationId, summary, right } of ROUTES) {
+  for (const { adapter, method, url, operationId, summary, right, forUsers = false } of ROUTES) {
     const open = async (): Promise<ProtocolAdapter> => {
       if (openAdapter === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
       return openAdapter(adapter);
@@ -118,7 +130,7 @@ export function registerProtocolRoutes(
       ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE"),
     };
     server.route({
-      ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true } },
+      ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true, forUsers } },
       ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
       schema: { tags: [adapter], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,

@@ -2,9 +2,10 @@
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
+import { idOf } from "../../access/owners.ts";
 import type { ObserverApi } from "../../reads/observer.ts";
 import type { ReadApi } from "../../reads/reads.ts";
-import { idOf, onlyOwn } from "../access-check.ts";
+import { onlyOwn } from "../access-check.ts";
 import { errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { LargeAnswers } from "../large-answers.ts";
 import { historyEntry, historyFilterSchema, logView, questionFilter, questionList, usageFilter, usageReport } from "../shapes/reports.ts";

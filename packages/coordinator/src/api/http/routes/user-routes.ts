@@ -1,13 +1,13 @@
 /** /v1/users: what a team with `memory` knows about a person. */
-import { limits, TriadError } from "@triad/protocol";
+import { isId, limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
-import type { Caller } from "../../access/guard.ts";
 import type { ReadApi } from "../../reads/reads.ts";
 import type { CommandApi } from "../../requests/commands.ts";
+import { spaceFor } from "../access-check.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
-import { userList, userView } from "../shapes/files.ts";
+import { userConversations, userList, userView } from "../shapes/files.ts";
 import { userFactsSchema } from "../shapes/requests.ts";
 import { spaceQuery } from "./file-routes.ts";
 
@@ -16,9 +16,8 @@ const WRITE_ERRORS = [...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTC
 /** The name is in the query, because it may be any text, also `..`. */
 const user = z.string().min(1).max(limits.NAME_LENGTH_MAX).describe("The `user` of the person's tasks.");
 const person = z.strictObject({ user, space: spaceQuery });
+const after = z.exactOptional(z.string().refine(isId, "must be the `next` of a page")).describe("`next` of the page before.");
 const before = z.exactOptional(z.string().regex(/^\d{1,15}$/, "must be a whole number")).describe("Only exchanges with a smaller `n`.");
-
-const spaceFor = (caller: Caller, query: { readonly space?: string }): string => caller.space || (query.space ?? "");
 
 export function registerUserRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
@@ -38,8 +37,22 @@ export function registerUserRoutes(server: FastifyInstance, commands: CommandApi
       return { users: users.filter(({ space }) => caller.space === "" || space === caller.space) };
     },
   });
-  routes.get("/v1/users/memory", {
+  routes.get("/v1/users/conversations", {
     config: { right: "read", inSpaces: true },
+    schema: {
+      ...{
+        tags,
+        operationId: "listUserConversations",
+        summary: "The conversations in which a user has written, also if their tasks have expired.",
+      },
+      description: "Without `space`, a key of the whole cluster gets those of all spaces.",
+      querystring: person.extend({ after }),
+      response: { 200: jsonAnswer("A page of them.", userConversations), ...errorAnswers() },
+    },
+    handler: async ({ query, caller }) => (await reads.current()).userConversations(query.user, caller.space || query.space, query.after),
+  });
+  routes.get("/v1/users/memory", {
+    config: { right: "read", inSpaces: true, forUsers: true },
     schema: {
       ...{ tags, operationId: "getUser", summary: "A user's facts and remembered messages." },
       querystring: person.extend({ before }),
@@ -64,7 +77,7 @@ export function registerUserRoutes(server: FastifyInstance, commands: CommandApi
     },
   });
   routes.delete("/v1/users/memory", {
-    config: { right: "operate", inSpaces: true },
+    config: { right: "operate", inSpaces: true, forUsers: true },
     schema: {
       ...{ tags, operationId: "forgetUser", summary: "Remove a user's facts and remembered messages. The conversations stay." },
       querystring: person,

@@ -1,10 +1,11 @@
 /** The shapes of keys, spaces and the audit log. See tasks.ts. */
-import { isId, isSpace, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
+import { ALL_RIGHTS, isId, isSpace, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE, tokenRule } from "../request-rules.ts";
 import { optional, time, whole } from "./parts.ts";
 
-const can = z.array(z.enum(RIGHTS)).min(1).max(RIGHTS.length);
+const can = z.array(z.enum(RIGHTS)).max(RIGHTS.length);
+const chat = optional(z.literal(true)).describe("It has the right `chat` too. `can` may then be empty.");
 const space = z
   .string()
   .refine(isSpace, `must consist of at most ${limits.SPACE_LENGTH_MAX} letters, digits, _ and -`)
@@ -16,7 +17,7 @@ export const keyRequest = z.strictObject({
     .string()
     .refine((name) => isId(name) && !name.includes("@"), "must be a name: letters, digits and ._:~-")
     .meta({ ...ID_RULE, description: "What the key is for. It stands beside everything that the key does.", examples: ["web"] }),
-  can: can.describe("What the key allows. `operate` includes all others."),
+  can: z.array(z.enum(ALL_RIGHTS)).min(1).max(ALL_RIGHTS.length).describe("What the key allows. `operate` includes all others."),
   space: optional(space).describe("The only space that the key may use. By default: all, and what is in none."),
   lifetimeMs: optional(z.number().int().min(1).max(LIFETIME_MS_MAX)).describe(
     "The key expires after this time, and at the latest with the key or the sign-in that makes it.",
@@ -27,6 +28,7 @@ export const accessKeyView = z
   .object({
     key: z.string().describe("Its name, with `@` and its space if it has one."),
     can,
+    chat,
     space: optional(z.string()),
     addedAt: time,
     expiresAt: optional(time),
@@ -90,7 +92,13 @@ export const deedFilterSchema = z.strictObject({
 });
 
 export const callerIdentity = z
-  .object({ who: z.string(), can, space: optional(z.string()) })
+  .object({
+    who: z.string(),
+    can,
+    chat,
+    space: optional(z.string()),
+    user: optional(z.string()).describe("The person for whom it acts, with the right `chat`."),
+  })
   .describe("Who sends the request, and what it may do.")
   .meta({ id: "Caller" });
 

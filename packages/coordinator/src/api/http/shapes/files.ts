@@ -38,3 +38,8 @@ export const userView = z
   .meta({ id: "User" });
 
 export const userList = z.object({ users: z.array(userView).describe("One for each space that knows somebody by this name.") });
+
+export const userConversations = z.object({
+  conversations: z.array(z.string()).describe("Their ids."),
+  next: optional(z.string()).describe("Pass it as `after` for the next page. Absent on the last one."),
+});

@@ -1,0 +1,49 @@
+/** What a call has done beside returning a value. It is recorded with the result, so that a replay knows it too. From feature level 4. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type Dispatch, type FileView, type Json, limits } from "@triad/protocol";
+
+export interface CallMarks {
+  /** The files that it has made for the answer. */
+  files: readonly FileView[];
+  /** It has used the memory of the task's user. */
+  isPrivate: boolean;
+}
+
+/** Those of the call that is running here. */
+export const callMarks: AsyncLocalStorage<CallMarks> = new AsyncLocalStorage();
+
+export const recordsMarks = ({ level = 0 }: Dispatch): boolean => level >= 4;
+
+export const newMarks = (): CallMarks => ({ files: [], isPrivate: false });
+
+export function markPrivate(): void {
+  const marks = callMarks.getStore();
+  if (marks !== undefined) marks.isPrivate = true;
+}
+
+/** For code that reads all facts on behalf of a call. */
+export const unmarked = <T>(run: () => T): T => callMarks.run(newMarks(), run);
+
+/** The same code has made the file again, so the later one counts. */
+export const withLatest = (files: readonly FileView[], file: FileView): readonly FileView[] => [
+  ...files.filter(({ name }) => name !== file.name),
+  file,
+];
+
+/** Lets a call that reads a fact of the user be private. Returns the same object. */
+export function watchUserFacts(facts: Record<string, Json>): Record<string, Json> {
+  for (const name of Object.keys(facts).filter((one) => one.startsWith(limits.USER_FACT_PREFIX))) {
+    let value = facts[name] as Json;
+    Object.defineProperty(facts, name, {
+      get() {
+        markPrivate();
+        return value;
+      },
+      set(given: Json) {
+        if (Object.isFrozen(facts)) throw new TypeError(`Cannot assign to read only property '${name}' of the facts`);
+        value = given;
+      },
+    });
+  }
+  return facts;
+}

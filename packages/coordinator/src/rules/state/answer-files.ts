@@ -1,0 +1,46 @@
+/**
+ * The files of a task's answer. Like facts, they count only once their step is committed. So a failed attempt and the loser of an ensemble add none.
+ *
+ * A file replaces one with its name from an earlier step. The files of one step all stay: two tools or two called agents may have chosen one name.
+ */
+import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
+import type { EffectRecord, TaskRecord } from "./records.ts";
+import type { StateReader } from "./state-reader.ts";
+
+export const TOO_MANY_FILES: TaskError = {
+  code: "TRIAD_STEP_INVALID",
+  message: `an answer may have ${limits.FILES_MAX} files; store further ones with \`attach: false\``,
+};
+
+const isSame = (a: FileView, b: FileView): boolean => a.id === b.id && a.name === b.name;
+
+const madeBy = ({ outcome }: EffectRecord): readonly FileView[] => (outcome?.kind === "returned" ? (outcome.files ?? []) : []);
+
+/** The files as a field of a record, each once. */
+export function filesField(all: readonly FileView[]): { readonly files?: readonly FileView[] } {
+  const files = all.filter((file, at) => all.findIndex((other) => isSame(other, file)) === at);
+  return files.length === 0 ? {} : { files };
+}
+
+/** A worker of feature level 3 names none. It may have got the recorded result of a newer worker, or of a called agent. */
+export function filesOfStep(tx: StateReader, { task, step, member, files }: StepFinished): readonly FileView[] {
+  return files ?? tx.effects(task, step, member).flatMap((effect) => (effect.undone === true ? [] : madeBy(effect)));
+}
+
+/** Returns undefined if the answer would have too many. */
+export function withFiles<T extends TaskRecord>(task: T, files: readonly FileView[] = []): T | undefined {
+  if (files.length === 0) return task;
+  const earlier = (task.outputFiles ?? []).filter(({ name }) => !files.some((file) => file.name === name));
+  const outputFiles = [...earlier, ...(filesField(files).files ?? [])];
+  return outputFiles.length > limits.FILES_MAX ? undefined : { ...task, outputFiles };
+}
+
+/** Whether an undo of its step takes back the files of this call. Those of a tool without `undo` stay, like its facts. */
+export const losesFiles = (effect: EffectRecord): boolean => effect.undone === true || kindOf(effect) === "note";
+
+export function withoutFilesOf(task: TaskRecord, effects: readonly EffectRecord[]): TaskRecord {
+  const { outputFiles = [], ...rest } = task;
+  const lost = effects.flatMap(madeBy);
+  const left = outputFiles.filter((file) => !lost.some((other) => isSame(other, file)));
+  return left.length === 0 ? rest : { ...rest, outputFiles: left };
+}
