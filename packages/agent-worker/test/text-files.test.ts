@@ -26,6 +26,7 @@ test.each([
   ["Windows-1251", inCodePage(RUSSIAN, "windows-1251"), RUSSIAN],
   ["Windows-1250", inCodePage(POLISH, "windows-1250"), POLISH],
   ["UTF-8 with a broken byte", Buffer.concat([Buffer.from(TABLE), Buffer.from([0xff, 10])]), `${TABLE}\ufffd\n`],
+  ["a table with a stray zero", Buffer.from(`${TABLE}\0`), `${TABLE}\0`],
   ["a log with colours", Buffer.from("\x1b[31mfailed\x1b[0m\n"), "\x1b[31mfailed\x1b[0m\n"],
 ])("%s is read", async (_name, bytes, text) => {
   expect(pageOf(bytes, (await encodingOf(bytes)) ?? "", 0, 1_000)).toEqual({ text });

@@ -2,6 +2,8 @@
 import { isAscii, isUtf8 } from "node:buffer";
 
 const SAMPLE_BYTES = 65_536;
+/** A longer text may have a stray control character. */
+const SHORT = 16;
 const MARKS: readonly (readonly [encoding: string, hex: string])[] = [
   ["utf-8", "efbbbf"],
   ["utf-16le", "fffe"],
@@ -24,7 +26,7 @@ export async function encodingOf(bytes: Uint8Array): Promise<string | undefined>
   const [marked] = MARKS.find(([, hex]) => start.startsWith(hex)) ?? [];
   const encoding = marked ?? unmarkedUtf16(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
   const sample = decoded(bytes.subarray(0, SAMPLE_BYTES), encoding);
-  if (countOf(sample, CONTROL) > sample.length / 100) return undefined;
+  if (countOf(sample, CONTROL) > (sample.length < SHORT ? 0 : Math.ceil(sample.length / 100))) return undefined;
   return encoding === "windows-1252" && NOT_WESTERN.test(sample) ? codePageOf(bytes.subarray(0, SAMPLE_BYTES)) : encoding;
 }
 

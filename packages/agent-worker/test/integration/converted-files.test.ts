@@ -35,7 +35,7 @@ test("documents come as text, and their tables as CSV", async () => {
   const sheet = `<table:table table:name="Debts"><table:table-row>${cells}</table:table-row><table:table-row table:number-rows-repeated="1048575"/></table:table>`;
   const seen = await viewer().send({
     "letter.docx": docx(`${paragraph("Dear R&amp;D,")}<w:del>${paragraph("struck out")}</w:del>${table}`),
-    "wrong-name.doc": xlsx({ Debts: [["Müller", 0.1 + 0.2, [46_082]]], Paid: [["nobody"]] }),
+    "wrong-name.doc": xlsx({ Debts: [["Müller", 0.1 + 0.2, [46_082]]], Paid: [["nobody", "#DIV/0!"], ["=SUM(B1)"]] }),
     "slides.pptx": pptx(["Begin", "End"]),
     "letter.odt": zip({
       "content.xml": '<office:text><text:p>Dear<text:s text:c="2"/><text:span>Müller</text:span></text:p></office:text>',
@@ -45,7 +45,7 @@ test("documents come as text, and their tables as CSV", async () => {
   });
   expect(textsIn(seen)).toEqual([
     'Dear R&D,\n"Müller, A.",4711\n',
-    "# Sheet Debts\nMüller,0.3,2026-03-01\n\n# Sheet Paid\nnobody\n",
+    "# Sheet Debts\nMüller,0.3,2026-03-01\n\n# Sheet Paid\nnobody,#DIV/0!\n=SUM(B1)\n",
     "# Slide 1\nBegin\n\n# Slide 2\nEnd\n",
     "Dear  Müller\n",
     "# Sheet Debts\n,,1.5\n",

@@ -31,10 +31,11 @@ export function pptx(slides: readonly string[]): Buffer {
 
 /** A number in a list is a day, as Excel counts it. */
 export function xlsx(sheets: Readonly<Record<string, readonly (readonly (string | number | [number])[])[]>>): Buffer {
-  const cell = (value: string | number | [number], at: string): string =>
-    typeof value === "string"
-      ? `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`
-      : `<c r="${at}" s="${Number(Array.isArray(value))}"><v>${value}</v></c>`;
+  const cell = (value: string | number | [number], at: string): string => {
+    if (typeof value !== "string") return `<c r="${at}" s="${Number(Array.isArray(value))}"><v>${value}</v></c>`;
+    if (value.startsWith("=")) return `<c r="${at}"><f>${value.slice(1)}</f><v/></c>`;
+    return value.startsWith("#") ? `<c r="${at}" t="e"><v>${value}</v></c>` : `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`;
+  };
   const all = Object.entries(sheets).map(([name, rows], i) => {
     const xml = rows.map((row, y) => `<row r="${y + 1}">${row.map((value, x) => cell(value, `${"ABCDEF"[x]}${y + 1}`)).join("")}</row>`);
     return { name, path: `worksheets/sheet${i + 1}.xml`, xml: `<worksheet><sheetData>${xml.join("")}</sheetData></worksheet>` };

@@ -3,14 +3,14 @@ import { posix } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import type { Section } from "./section.ts";
 import { Unreadable } from "./unreadable.ts";
-import { attributesOf, xmlSections } from "./xml-text.ts";
+import { attributesOf, cellsWithoutValue, xmlSections } from "./xml-text.ts";
 import { xmlParts } from "./zip-parts.ts";
 
 type Parts = ReadonlyMap<string, Buffer>;
 
 export async function officeSections(bytes: Uint8Array): Promise<readonly Section[]> {
   const parts = await xmlParts(bytes);
-  if (parts.has("xl/workbook.xml")) return sheetsOf(bytes);
+  if (parts.has("xl/workbook.xml")) return sheetsOf(bytes, parts);
   if (parts.has("ppt/presentation.xml")) return slidesOf(parts);
   const main = [...parts.keys()].find((path) => /^word\/document\d*\.xml$/.test(path));
   if (main !== undefined) return wordSections(main, parts);
@@ -50,10 +50,19 @@ function slidesOf(parts: Parts): readonly Section[] {
   });
 }
 
-async function sheetsOf(bytes: Uint8Array): Promise<readonly Section[]> {
+async function sheetsOf(bytes: Uint8Array, parts: Parts): Promise<readonly Section[]> {
   const { default: readSheets } = await import("read-excel-file/node");
   const sheets = await readSheets(Buffer.from(bytes), { trim: false });
-  return sheets.map(({ sheet, data }) => ({ kind: "Sheet", name: sheet, text: stringify(data.map((row) => row.map(cellOf))) }));
+  const links = linksOf("xl/workbook.xml", parts);
+  const paths = new Map(attributesOf(parts.get("xl/workbook.xml"), "sheet").map((one) => [one["name"], links.get(one["r:id"] ?? "")]));
+  return sheets.map(({ sheet, data }) => {
+    const rows = data.map((row) => row.map(cellOf));
+    for (const { row, column, text } of cellsWithoutValue(parts.get(paths.get(sheet) ?? ""))) {
+      while (rows.length <= row) rows.push([]);
+      (rows[row] as string[])[column] = text;
+    }
+    return { kind: "Sheet", name: sheet, text: stringify(rows) };
+  });
 }
 
 const DAY_MS = 86_400_000;

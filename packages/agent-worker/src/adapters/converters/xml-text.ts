@@ -49,6 +49,40 @@ export function attributesOf(xml: Buffer | undefined, element: string): readonly
   return found;
 }
 
+/** Counted from 0. */
+interface Cell {
+  readonly row: number;
+  readonly column: number;
+  readonly text: string;
+}
+
+/** The errors in a sheet of Excel, and the formulas that a program has written and nobody has computed. They must not look like empty cells. */
+export function cellsWithoutValue(xml: Buffer | undefined): readonly Cell[] {
+  if (xml === undefined || !['t="e"', "<f"].some((mark) => xml.includes(mark))) return [];
+  const found: Cell[] = [];
+  let cell = { attributes: {} as Attributes, f: "", v: "" };
+  const open: string[] = [];
+  walk(xml, {
+    open(name, attributes) {
+      open.push(name);
+      if (name === "c") cell = { attributes: attributes(), f: "", v: "" };
+    },
+    text(text) {
+      const name = open.at(-1);
+      if (name === "f" || name === "v") cell[name] += text;
+    },
+    close() {
+      if (open.pop() !== "c") return;
+      const { r = "", t } = cell.attributes;
+      const text = t === "e" ? cell.v : t !== "str" && cell.v === "" && cell.f !== "" ? `=${cell.f}` : "";
+      const [, letters = "", row] = (text === "" ? null : /^([A-Z]{1,3})([1-9]\d{0,6})$/.exec(r)) ?? [];
+      const column = [...letters].reduce((sum, letter) => sum * 26 + Number.parseInt(letter, 36) - 9, 0) - 1;
+      if (row !== undefined) found.push({ row: Number(row) - 1, column, text });
+    },
+  });
+  return found;
+}
+
 /** An element that is still open. */
 interface Open {
   readonly role: Role | undefined;
