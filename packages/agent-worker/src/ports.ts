@@ -31,6 +31,7 @@ import type { Extras } from "./authoring/results/step-result.ts";
 import type { McpServer, Tool } from "./authoring/turn.ts";
 import type { Conversion, Converted } from "./files/conversion.ts";
 import type { Asked, Model, ModelAnswer } from "./model.ts";
+import type { Shell } from "./workspace/shell.ts";
 
 /** A connection to an MCP server. It opens on the first request. */
 export interface McpLink {
@@ -50,6 +51,8 @@ export interface SdkPorts {
   mcp(server: McpServer): Promise<McpLink>;
   a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
   convert(conversion: Conversion): Promise<Converted>;
+  /** The simulated shell of a workspace. */
+  readonly shell: Shell;
 }
 
 /** An agent elsewhere. Each method rejects with TRIAD_CALL_FAILED. */

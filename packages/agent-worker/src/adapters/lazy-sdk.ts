@@ -12,4 +12,5 @@ export const LAZY_SDK: SdkPorts = {
   mcp: async (server) => (await import("./mcp/mcp-tools.ts")).mcpLink(server),
   a2a: async (...link) => new (await import("./a2a/a2a-link.ts")).A2aLink(...link),
   convert: async (conversion) => (await import("./converters/convert.ts")).convert(conversion),
+  shell: async (...command) => (await import("./shell/simulated-shell.ts")).simulatedShell(...command),
 };

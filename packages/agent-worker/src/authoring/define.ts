@@ -3,6 +3,7 @@
  * coordinators: whether the step size alpha keeps the proven bound.
  */
 
+import { getCallSites } from "node:util";
 import {
   CLIENT_PROTOCOLS,
   durationMs,
@@ -36,6 +37,7 @@ import type {
 } from "./team-config.ts";
 import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
 import { unusedVariants, variantLimitsSchema, variantsSchema, withVariants } from "./variant-fields.ts";
+import { workspaceOf, workspaceSchema } from "./workspace-fields.ts";
 
 export type { AgentDefinition, TeamDefinition } from "./definition.ts";
 export type { AgentConfig, AnyTeamConfig, DefinedAgent, InstructedAgentConfig, TeamConfig } from "./team-config.ts";
@@ -98,6 +100,7 @@ const agentSchema = z.strictObject({
   description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
   tools: z.exactOptional(z.union([tools, aFunction<(turn: Turn) => AgentTools>()], "must be an object of tools by name")),
   variants: z.exactOptional(variantsSchema),
+  workspace: z.exactOptional(workspaceSchema),
   model: models.optional(),
   price: price.default(FREE),
   limits: z.exactOptional(modelLimits),
@@ -204,10 +207,16 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
       );
     }
   }
-  const agents = team.agents.map(({ variants = {}, ...agent }, i): AgentDefinition => {
+  const caller = getCallSites(2)[1]?.scriptName ?? "";
+  const agents = team.agents.map(({ variants = {}, workspace: declared, ...agent }, i): AgentDefinition => {
     const viewAsked = (config.agents[i] as AgentConfig | undefined)?.view;
     const { embedding } = team;
-    const more = { ...(viewAsked === undefined ? {} : { viewAsked }), ...(embedding === undefined ? {} : { embedding }) };
+    const workspace = declared && workspaceOf(agent, declared, caller, problems);
+    const more = {
+      ...(workspace && { workspace }),
+      ...(viewAsked === undefined ? {} : { viewAsked }),
+      ...(embedding === undefined ? {} : { embedding }),
+    };
     const template = templates.get(agent.name);
     const asWritten = { ...defined(agent, team), ...more, template: template ?? parseTemplate(""), step: guarded(agent.step, team, agent) };
     if ("routing" in agent) return Object.freeze(asWritten);
@@ -244,7 +253,7 @@ function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly p
   const { model, price, limits: own, ...settings } = given.routing ?? routingSchema.parse({ minConfidence: 0 });
   const { routing, step, problems } = routingAgentOf(
     settings,
-    agents.map((agent) => defined(agent, given)),
+    agents.map(({ workspace: _, ...agent }) => defined(agent, given)),
     { model: model !== undefined, embedding },
   );
   const declared = {

@@ -6,6 +6,7 @@ import type { ModelChange } from "./model-fields.ts";
 import type { Price } from "./price.ts";
 import type { ScoreFunction } from "./scores/score-types.ts";
 import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
+import type { WorkspaceDefinition } from "./workspace-fields.ts";
 
 /** An agent with every default filled in. */
 export interface AgentDefinition
@@ -18,6 +19,7 @@ export interface AgentDefinition
   readonly capabilities: Readonly<Record<string, number>>;
   readonly examples: readonly string[];
   readonly tools?: Readonly<Record<string, Tool>>;
+  readonly workspace?: WorkspaceDefinition;
   /** As the team declares it. */
   readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price: Price; readonly withinMs: number; readonly compares: boolean };
   readonly timeoutMs: number;

@@ -1,5 +1,6 @@
 /** Types of the authoring API for files and for the memory of users. */
 import type { FileView, TranscriptEvent } from "@triad/protocol";
+import type { Workspace } from "./workspace-types.ts";
 
 /** A Blob of `fs.openAsBlob` is never in memory as a whole. */
 export type FileContent = Uint8Array | string | Blob;
@@ -38,4 +39,6 @@ export interface TurnFiles {
   read<Source extends TranscriptEvent | FileView | string = TranscriptEvent>(source: Source): Promise<ContentOf<Source>>;
   /** Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees the file. */
   file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;
+  /** Files by path, which follow the conversation. The user's files are among them. */
+  readonly workspace: Workspace;
 }

@@ -8,6 +8,7 @@ import type { RoutingConfig } from "./routing-agent.ts";
 import type { ScoreConfig } from "./score-fields.ts";
 import type { AnyEmbeddingModel, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 import type { VariantConfig, VariantLimits } from "./variant-fields.ts";
+import type { WorkspaceConfig } from "./workspace-fields.ts";
 
 /** @typeParam M type of `model`: a name, or a model object of the AI SDK */
 export interface AgentConfig<M extends Models = string> {
@@ -44,6 +45,8 @@ export interface AgentConfig<M extends Models = string> {
   readonly view?: { readonly textTokens?: number; readonly factTokens?: number };
   /** Other prompts or models, by name. Triad finds out in production which one scores best. */
   readonly variants?: Readonly<Record<string, VariantConfig>>;
+  /** Gives the model tools for the files of its conversation, and perhaps a shell and Agent Skills. */
+  readonly workspace?: WorkspaceConfig;
   step(turn: Turn): StepResult | Promise<StepResult>;
 }
 

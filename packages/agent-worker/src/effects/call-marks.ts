@@ -1,12 +1,14 @@
 /** What a call has done beside returning a value. It is recorded with the result, so that a replay knows it too. From feature level 4. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Dispatch, type FileView, type Json, limits } from "@triad/protocol";
+import { type Dispatch, type FactsDelta, type FileView, type Json, limits } from "@triad/protocol";
 
 export interface CallMarks {
   /** The files that it has made for the answer. */
   files: readonly FileView[];
   /** It has used the memory of the task's user. */
   isPrivate: boolean;
+  /** The facts that name the workspace, if it has changed that. */
+  facts?: FactsDelta | undefined;
 }
 
 /** Those of the call that is running here. */

@@ -28,7 +28,7 @@ export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts
   try {
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
-    const facts = own?.changes();
+    const facts = marks?.facts === undefined ? own?.changes() : { ...own?.changes(), ...marks.facts };
     if (jsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
       throw new TriadError("TRIAD_BODY_TOO_LARGE", `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`);
     if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value, ...(facts === undefined ? {} : { facts }), ...fieldsOf(marks) };

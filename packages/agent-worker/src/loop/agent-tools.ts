@@ -3,6 +3,7 @@ import { ASK, TRANSFER, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { toolProblem } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
+import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import type { RoundPorts } from "./round-ports.ts";
 
 const NOTHING = z.object({});
@@ -49,12 +50,12 @@ export function askTools(
 
 /** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
 export async function ownTools({ turn, definition }: Pick<RoundPorts, "turn" | "definition">): Promise<Readonly<Record<string, Tool>>> {
-  if (definition.toolsOf === undefined) return definition.tools ?? {};
+  if (definition.toolsOf === undefined) return withWorkspaceTools(definition.tools ?? {}, definition.workspace);
   const tools = (await definition.toolsOf(turn)) as Readonly<Record<string, Tool>>;
   const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
   const [problem] = isGroup
     ? Object.entries(tools).flatMap(([name, tool]) => toolProblem(name, tool, true) ?? [])
     : ["it must return tools by name"];
   if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${definition.name}": ${problem}`);
-  return tools;
+  return withWorkspaceTools(tools, definition.workspace);
 }

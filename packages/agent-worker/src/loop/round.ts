@@ -26,7 +26,7 @@ import type { ToolCall, ToolRound } from "../model.ts";
 import { cutShortNote } from "../models/early-end.ts";
 import { withReader } from "../models/file-reader.ts";
 import { toldRound } from "../models/tool-results.ts";
-import { roundOf, type ToolEnd, useTool } from "../models/use-tool.ts";
+import { roundOf, type ToolEnd, useAll, useTool } from "../models/use-tool.ts";
 import { readAnswer } from "../tools/typed-answer.ts";
 import { askTools, ownTools, transferTools } from "./agent-tools.ts";
 import { type Answer, ask, streams } from "./ask.ts";
@@ -168,7 +168,7 @@ async function useTools(
     const told = call === transfer ? { assistant: targetOf(call) ?? "" } : { error: "only the first transfer counts" };
     return { call: { name, input, result: told }, told, output: null };
   };
-  const ends = await Promise.all(calls.map(use));
+  const ends = await useAll(calls, tools, use);
   const shown = toldRound({ text: answer.text, calls, ...roundOf(ends) }, Math.floor(generation.contextTokens * RESULTS_SHARE));
   const made = messagesOf(answer, ports, shown);
   const repeats = repeatsOf(made, answer.cutShort === "length", await ports.history(), dispatch.task);

@@ -18,7 +18,7 @@ import { checkOptions, toolSpecs } from "./generate-options.ts";
 import { beginningAt } from "./model-list.ts";
 import { type RoundRequest, RoundRequests } from "./round-requests.ts";
 import { setupDigest } from "./tool-size.ts";
-import { roundOf, useTool } from "./use-tool.ts";
+import { roundOf, useAll, useTool } from "./use-tool.ts";
 
 const ROUNDS_DEFAULT = 8;
 export const MORE_ROUNDS: string =
@@ -94,7 +94,7 @@ class Generation {
   private async useTools(answer: Answer, calls: readonly ToolCall[]): Promise<void> {
     const { text, parts } = answer;
     const tools = withReader(this.options.tools ?? {}, answer, this.ports.files);
-    const ends = await Promise.all(calls.map((call) => useTool(call, tools, { onDoubt: this.options.onDoubt }, this.ports)));
+    const ends = await useAll(calls, tools, (call) => useTool(call, tools, { onDoubt: this.options.onDoubt }, this.ports));
     this.toolCalls.push(...ends.map(({ call }) => call));
     await this.requests.add({ text, calls, ...roundOf(ends), ...(parts === undefined ? {} : { parts }) });
   }

@@ -42,6 +42,30 @@ export async function useTool(
   }
 }
 
+const ordered = new WeakSet<Tool>();
+
+/** The calls of such tools build on each other. So each begins when the one before it has ended. */
+export function runInOrder(tool: Tool): void {
+  ordered.add(tool);
+}
+
+/** Makes the calls of one answer. All other calls run together. */
+export function useAll<T>(
+  calls: readonly ToolCall[],
+  tools: Readonly<Record<string, Tool>>,
+  use: (call: ToolCall) => T | Promise<T>,
+): Promise<T[]> {
+  let last: Promise<unknown> = Promise.resolve();
+  return Promise.all(
+    calls.map((call) => {
+      if (!ordered.has(tools[call.name] as Tool)) return use(call);
+      const end = last.then(() => use(call));
+      last = end;
+      return end;
+    }),
+  );
+}
+
 export function roundOf(ends: readonly ToolEnd[]): Pick<ToolRound, "results" | "failed" | "outputs"> {
   const failed = ends.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
   return {

@@ -10,6 +10,7 @@ import type { Recalled } from "../authoring/file-types.ts";
 import { type Meaning, relevanceOf, type Sha256Hex, verifyEvents } from "../core/index.ts";
 import { Histories } from "../loop/history.ts";
 import type { TranscriptReader } from "../ports.ts";
+import { SentFiles } from "../workspace/sent-files.ts";
 import { recallScores } from "./recall-rank.ts";
 import { StepFiles } from "./step-files.ts";
 import type { Search } from "./user-recall.ts";
@@ -26,6 +27,7 @@ interface Known {
 
 export class ConversationMemory {
   readonly histories: Histories = new Histories(this);
+  readonly sentFiles: SentFiles = new SentFiles(this);
   private readonly known = new Map<string, Known>();
   readonly reader: TranscriptReader;
   readonly files: StepFiles;

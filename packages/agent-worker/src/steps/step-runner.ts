@@ -217,7 +217,7 @@ export class StepRunner {
         next,
         extras,
         bytes,
-      } = checkResult(result, dispatch.ensemble, turn.modelsSoFar?.toolFacts.changed);
+      } = checkResult(result, dispatch.ensemble, { ...turn.modelsSoFar?.toolFacts.changed, ...turn.workspaceFacts });
       if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
       const output = exactChoice(said, dispatch);
       checkChoice(output, dispatch);

@@ -15,6 +15,7 @@ import { newestMessages, readerOf } from "../loop/released-messages.ts";
 import { round } from "../loop/round.ts";
 import type { RoundPorts } from "../loop/round-ports.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
+import { withWorkspaceWords } from "../workspace/workspace-tools.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 import { contextTokensOf } from "./turn-view.ts";
 
@@ -117,7 +118,7 @@ export class TurnLoop {
     const { turn, definition } = this.ports;
     const { instructions } = definition;
     const text = typeof instructions === "function" ? await instructions({ facts: turn.facts, user: turn.user }) : instructions;
-    if (typeof text === "string") return text;
+    if (typeof text === "string") return withWorkspaceWords(text, definition.workspace);
     throw new TriadError("TRIAD_STEP_INVALID", `\`instructions\` of agent "${definition.name}" returned no text`);
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { LanguageModelV4 } from "@ai-sdk/provider";
-import type { FileView, Json, RuntimeContext, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
+import type { FactsDelta, FileView, Json, RuntimeContext, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
@@ -38,6 +38,9 @@ import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
 import type { LinePorts } from "../tools/call-limits.ts";
 import type { CallPorts } from "../tools/remote-call.ts";
+import type { StepWorkspace } from "../workspace/step-workspace.ts";
+import { factsOfHead, recordedHead } from "../workspace/workspace-head.ts";
+import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import { EmittedText } from "./emitted-text.ts";
 import { fileInOrder } from "./event-order.ts";
 import { answersOf } from "./joined-answers.ts";
@@ -48,11 +51,13 @@ import { TurnLoop } from "./turn-loop.ts";
 import { holdsText, TurnModels } from "./turn-models.ts";
 import { recall } from "./turn-recall.ts";
 import { contextTokensOf, TurnView } from "./turn-view.ts";
+import { workspaceOfTurn } from "./turn-workspace.ts";
 import { needsMemory } from "./user-recall.ts";
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
   private modelsMade: TurnModels | undefined;
   private viewMade: TurnView | undefined;
+  private workspaceMade: StepWorkspace | undefined;
   private readonly emitted = new EmittedText();
   private readonly loop: TurnLoop | undefined;
 
@@ -186,6 +191,17 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     });
   }
 
+  get workspace(): StepWorkspace {
+    const own = { turn: this, effects: () => this.callEffects("workspace"), answered: () => this.answered };
+    this.workspaceMade ??= workspaceOfTurn(this.dispatch, this.definition, this.surroundings, { ...own, readable: this.readableFiles });
+    return this.workspaceMade;
+  }
+
+  /** The facts that name the workspace, if this start of the step or an earlier one has changed it. */
+  get workspaceFacts(): FactsDelta | undefined {
+    return this.workspaceMade?.facts ?? factsOfHead(this.dispatch, recordedHead(this.dispatch));
+  }
+
   get choice(): RoutingTurn["choice"] {
     return this.dispatch.choice;
   }
@@ -219,7 +235,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   async generate(given: GenerateOptions = {}): Promise<never> {
-    const { tools } = this.definition;
+    const { tools: own, workspace } = this.definition;
+    const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, workspace);
     const options = tools === undefined ? given : { tools, ...given };
     return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () => this.prompt(options.values, options));
   }
@@ -294,6 +311,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private callPorts(what: string): CallPorts {
     return {
       journal: this.callEffects(what),
+      facts: () => this.workspaceFacts,
       remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),
       signal: () => this.signal,
       pauseClock: () => this.models.clock.pause(),

@@ -29,7 +29,7 @@ export async function callAgent(callee: Callee, options: AnyCall, ports: CallPor
   const { id, headers = {} } = options;
   const called =
     address === undefined
-      ? ((await ports.journal.run(callInTeam(callee, input, options, deadlineMs), notCalled)) as Called)
+      ? ((await ports.journal.run(callInTeam(callee, input, options, deadlineMs, ports), notCalled)) as Called)
       : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
   return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
 }
@@ -44,13 +44,13 @@ function addressOf(callee: Callee, { facts, budgetUsd }: CallOptions, caller: st
   return address;
 }
 
-function callInTeam(callee: Callee, input: string, options: CallOptions, deadlineMs: number | undefined): EffectCall {
+function callInTeam(callee: Callee, input: string, options: CallOptions, deadlineMs: number | undefined, ports: CallPorts): EffectCall {
   const { id } = options;
   const to = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
   const order = {
     ...to,
     input,
-    facts: (options.facts ?? {}) as FactsDelta,
+    facts: { ...ports.facts?.(), ...options.facts } as FactsDelta,
     ...(deadlineMs === undefined ? {} : { deadlineMs }),
     ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
   };

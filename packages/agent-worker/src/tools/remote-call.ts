@@ -7,7 +7,7 @@
  * - R4: The undo that cancels the task belongs to an effect of its own. A retry makes again what was undone, and must not send the message again.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { approvalIn, limits, TriadError, textOf } from "@triad/protocol";
+import { approvalIn, type FactsDelta, limits, TriadError, textOf } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import type { RemoteAgent, RemoteTask } from "../ports.ts";
@@ -15,6 +15,8 @@ import { askPerson } from "./ask-person.ts";
 import { sleep } from "./sleep.ts";
 
 export interface CallPorts {
+  /** Facts that the step has not committed yet, and that a called agent gets. They don't identify the call. */
+  facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;

@@ -7,7 +7,7 @@ import type { SdkPorts } from "../../src/ports.ts";
 const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));
 
 /** Already loaded, so that no test waits for an import. */
-export const MODELS_ONLY: SdkPorts = { ask: askModel, mcp: unused, a2a: unused, convert: unused };
+export const MODELS_ONLY: SdkPorts = { ask: askModel, mcp: unused, a2a: unused, convert: unused, shell: unused };
 
 type OnText = (piece: string) => void;
 

@@ -6,5 +6,10 @@ export function packageWarnings({ agents }: Pick<TeamDefinition, "agents">, team
   searchFrom(teamUrl);
   const seesPictures = agents.some(({ model, modelObject }) => modelObject !== undefined || model?.startsWith("openai") === true);
   const pictures = seesPictures ? installCommand(["sharp", "heic-decode"]) : undefined;
-  return pictures === undefined ? [] : [`if users send large photos, HEIC or TIFF, models need optional packages to see them: ${pictures}`];
+  const withShell = agents.find(({ workspace }) => workspace?.commands === true);
+  const shell = withShell && installCommand(["just-bash"]);
+  return [
+    ...(pictures === undefined ? [] : [`if users send large photos, HEIC or TIFF, models need optional packages to see them: ${pictures}`]),
+    ...(shell === undefined ? [] : [`agent ${withShell?.name} can't run commands without an optional package: ${shell}`]),
+  ];
 }

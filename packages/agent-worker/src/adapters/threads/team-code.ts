@@ -10,6 +10,7 @@ import { registerHooks } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Canonical, encodeCanonical } from "@triad/protocol";
+import { type KeptFile, keepFoldersWith } from "../../authoring/kept-folders.ts";
 import { NEIGHBOURS } from "./neighbours.ts";
 
 export interface CodeFile {
@@ -23,6 +24,9 @@ export interface TeamCode {
   /** Packages that the files import, as `name@version`. */
   readonly packages: readonly string[];
 }
+
+/** The format of a file that is no module, such as one of the Agent Skills. */
+const DATA = "base64";
 
 /** Enough characters to tell apart the few versions that run together, and short enough to type. */
 const VERSION_LENGTH = 12;
@@ -51,7 +55,8 @@ export class CodeKeeper {
 
   constructor(code: TeamCode | undefined) {
     this.code = code;
-    this.given = code === undefined ? undefined : new Map(code.files.map((file) => [file.url, file]));
+    this.given = code === undefined ? undefined : new Map(code.files.flatMap((file) => (file.format === DATA ? [] : [[file.url, file]])));
+    keepFoldersWith((folder, read) => this.keepFolder(folder, read));
     registerHooks({
       resolve: (specifier, context, next) => {
         const { parentURL } = context;
@@ -69,6 +74,14 @@ export class CodeKeeper {
         return result;
       },
     });
+  }
+
+  private keepFolder(folder: string, read: () => readonly KeptFile[]): readonly KeptFile[] {
+    if (this.isOver) return read();
+    if (this.code !== undefined) return this.code.files.filter(({ url, format }) => format === DATA && url.startsWith(folder));
+    const files = read();
+    for (const file of files) this.loaded.set(`${DATA} ${file.url}`, { ...file, format: DATA });
+    return files;
   }
 
   /** Binary modules are not saved. */

@@ -1,0 +1,39 @@
+/** Types of the authoring API for the workspace: files that follow their conversation, a shell, and Agent Skills. */
+
+export interface CommandOutput {
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly exitCode: number;
+}
+
+/** A place for real programs, such as a container. The interface is that of the package `bash-tool`. */
+export interface Sandbox {
+  /** Runs a line in a POSIX shell. */
+  executeCommand(command: string): Promise<CommandOutput>;
+  /** As UTF-8. Triad reads other files with the command `base64`. */
+  readFile(path: string): Promise<string>;
+  /** Their folders exist. */
+  writeFiles(files: { path: string; content: Buffer }[]): Promise<void>;
+}
+
+export interface CommandRun extends CommandOutput {
+  /** The paths of the files that the command has written, and of those that it has removed. */
+  readonly changed: readonly string[];
+  readonly removed: readonly string[];
+  /** Changes that the workspace has not taken, and why. */
+  readonly notKept?: string;
+}
+
+/** The files of a conversation, by relative paths. Each call is recorded, so a replay gets the same and changes nothing twice. */
+export interface Workspace {
+  /** Sorted by path. */
+  list(): Promise<readonly { readonly path: string; readonly bytes: number }[]>;
+  /** @throws TriadError TRIAD_FILE_NOT_FOUND */
+  read(path: string): Promise<Buffer>;
+  /** Makes the folders too. @throws TriadError TRIAD_WORKSPACE_PATH, TRIAD_WORKSPACE_FULL */
+  write(path: string, content: Uint8Array | string | Blob): Promise<void>;
+  /** Removes a file, or a folder with its files. */
+  remove(path: string): Promise<void>;
+  /** Needs `workspace.commands` of the agent. A command that fails is no error: see `exitCode`. */
+  run(command: string): Promise<CommandRun>;
+}

@@ -1,0 +1,30 @@
+/** Gives the workspace of a step what it needs of its thread. */
+import type { Dispatch, TranscriptEvent } from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/define.ts";
+import { sentIn } from "../workspace/sent-files.ts";
+import { StepWorkspace, type StepWorkspacePorts } from "../workspace/step-workspace.ts";
+import type { TurnSurroundings } from "./turn-surroundings.ts";
+
+interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects"> {
+  /** The step's own questions in the chat, and their answers. */
+  answered(): readonly TranscriptEvent[];
+}
+
+export function workspaceOfTurn(
+  dispatch: Dispatch,
+  { workspace }: AgentDefinition,
+  { memory, sdk }: TurnSurroundings,
+  own: OfTurn,
+): StepWorkspace {
+  return new StepWorkspace({
+    ...own,
+    dispatch,
+    commands: workspace?.commands,
+    skills: workspace?.skills,
+    simulatedShell: sdk.shell,
+    uploads: async () => [...(await memory.sentFiles.of(dispatch)), ...sentIn(own.answered())],
+    read: (id) => memory.files.all(dispatch, id),
+    store: (content, name) => memory.files.write(dispatch, content, name, { attach: false }),
+    warn: (message) => own.turn.log.warn(message),
+  });
+}

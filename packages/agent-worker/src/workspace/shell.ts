@@ -1,0 +1,48 @@
+/** What runs a command on the files of a workspace: the simulated shell, or an author's sandbox. */
+import type { CommandOutput } from "../authoring/workspace-types.ts";
+
+export interface ShellFile {
+  readonly path: string;
+  /** Absent for a folder. */
+  readonly sha256?: string;
+  readonly isExecutable?: boolean;
+}
+
+export interface ShellOrder {
+  readonly command: string;
+  readonly files: readonly ShellFile[];
+  /** A shell hands back no more new bytes, and no more paths. */
+  readonly bytesMax: number;
+  readonly filesMax: number;
+}
+
+export interface ShellEnd extends CommandOutput {
+  /** All that exists after the command. Absent if the command was stopped. */
+  readonly files?: readonly ShellFile[] | "too large";
+  /** The contents that the order did not have, by their SHA-256. */
+  readonly contents?: ReadonlyMap<string, Uint8Array>;
+  /** Paths that are neither a file nor a folder. */
+  readonly others?: readonly string[];
+}
+
+/** @param read gives the content that has this SHA-256 */
+export type Shell = (order: ShellOrder, read: (sha256: string) => Promise<Uint8Array>, signal: AbortSignal) => Promise<ShellEnd>;
+
+/** The folder of the simulated shell. Models write paths with it too. */
+export const HOME = "/workspace";
+
+/** Of each output stream. */
+const OUTPUT_LENGTH_MAX = 1_000_000;
+
+export const outputOf = ({ stdout, stderr, exitCode }: CommandOutput): CommandOutput => ({
+  stdout: shortened(stdout, OUTPUT_LENGTH_MAX),
+  stderr: shortened(stderr, OUTPUT_LENGTH_MAX),
+  exitCode,
+});
+
+/** The beginning and the end, because a command's last lines often have its error. */
+export function shortened(text: string, lengthMax: number): string {
+  if (text.length <= lengthMax) return text;
+  const missing = `\n… [${text.length - lengthMax} characters are not shown] …\n`;
+  return (text.slice(0, lengthMax * 0.75) + missing + text.slice(-lengthMax * 0.25)).toWellFormed();
+}

@@ -1,0 +1,124 @@
+/** `turn.workspace`. In a step's own code, each call is an effect. Within a tool or another effect, that one's result is recorded with the change. */
+import { hash } from "node:crypto";
+import { type FactsDelta, isFileId, type Json, limits, MESSAGES_LEVEL, TriadError } from "@triad/protocol";
+import type { FileContent } from "../authoring/file-types.ts";
+import type { Turn } from "../authoring/turn.ts";
+import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
+import type { CommandRun, Workspace } from "../authoring/workspace-types.ts";
+import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { within } from "../effects/within.ts";
+import { encodingOf } from "../files/text-encoding.ts";
+import { pageOf } from "../files/text-page.ts";
+import { pageBytesOf, readPage } from "../models/file-reader.ts";
+import type { ReadableFiles } from "../models/shown-files.ts";
+import { sandboxShell } from "./sandbox-shell.ts";
+import type { Shell } from "./shell.ts";
+import { WorkspaceFiles, type WorkspacePorts } from "./workspace-files.ts";
+import { FULL, pathOf, type StoredFile } from "./workspace-map.ts";
+
+export interface StepWorkspacePorts extends WorkspacePorts {
+  readonly turn: Turn;
+  readonly commands: WorkspaceDefinition["commands"];
+  readonly simulatedShell: Shell;
+  readonly readable: ReadableFiles;
+  effects(): StepJournal;
+}
+
+const PATHS_NAMED = 30;
+
+export class StepWorkspace implements Workspace {
+  private readonly ports: StepWorkspacePorts;
+  private readonly files: WorkspaceFiles;
+  /** The step's own calls follow each other, so that a recorded one never builds on one that may run again. */
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(ports: StepWorkspacePorts) {
+    this.ports = ports;
+    this.files = new WorkspaceFiles(ports);
+  }
+
+  get facts(): FactsDelta | undefined {
+    return this.files.facts;
+  }
+
+  private async recorded<T>(name: string, input: object, work: () => Promise<T>, kind: EffectCall["kind"] = "note"): Promise<T> {
+    if ((this.ports.dispatch.level ?? 0) < MESSAGES_LEVEL)
+      throw new TriadError("TRIAD_NOT_AVAILABLE", `a workspace needs feature level ${MESSAGES_LEVEL} (see \`triad level\`)`);
+    const effects = this.ports.effects();
+    if (within.getStore() === effects) return work();
+    // Nobody must be asked whether a file was read or written, because doing it again does no harm.
+    const call = { kind, name: `turn.workspace.${name}`, input, onDoubt: "sameKey", readOnly: kind === "note" } as const;
+    const done = this.last.then(() => effects.run(call, work));
+    // The caller gets the error.
+    this.last = done.catch(() => undefined);
+    return (await done) as T;
+  }
+
+  list(): ReturnType<Workspace["list"]> {
+    return this.recorded("list", {}, async () => [...(await this.files.list())].map(([path, { bytes }]) => ({ path, bytes })));
+  }
+
+  private async fileAt(path: string): Promise<StoredFile> {
+    const { file, paths } = await this.recorded("read", { path }, async () => {
+      const all = await this.files.list();
+      return all.has(path) ? { file: all.get(path) } : { paths: [...all.keys()].slice(0, PATHS_NAMED) };
+    });
+    if (file !== undefined) return file;
+    throw new TriadError("TRIAD_FILE_NOT_FOUND", `the workspace has no file ${path}. It has: ${paths?.join(", ") || "nothing"}`);
+  }
+
+  async read(given: string): Promise<Buffer> {
+    const path = pathOf(given);
+    const skill = this.files.skill(path);
+    return skill === undefined ? this.files.bytesOf(await this.fileAt(path)) : Buffer.from(skill.content);
+  }
+
+  /** For the tool `read_file`. @param name a path, or the id of any file of the conversation */
+  async page(name: string, from: number): Promise<Json> {
+    const { readable } = this.ports;
+    if (isFileId(name)) return readPage({ id: name, name, type: "", bytes: 0 }, from, readable);
+    const path = pathOf(name);
+    const { content } = this.files.skill(path) ?? {};
+    if (content === undefined) {
+      const { id, type, bytes } = await this.fileAt(path);
+      return bytes === 0 ? { from: 0, end: 0, text: "" } : readPage({ id, name: path, type, bytes }, from, readable);
+    }
+    const encoding = await encodingOf(content);
+    if (encoding === undefined) throw new Error(`${path} is no text. To see it, copy it out of its folder.`);
+    return { from, end: content.length, ...pageOf(content.subarray(from), encoding, from, pageBytesOf(readable)) };
+  }
+
+  async write(given: string, content: FileContent): Promise<void> {
+    const path = pathOf(given);
+    if (typeof content !== "string" && !(content instanceof Uint8Array) && !(content instanceof Blob))
+      throw new TriadError("TRIAD_STEP_INVALID", "turn.workspace.write needs a path, and then a text, a Uint8Array or a Blob");
+    const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
+    if (blob.size > limits.WORKSPACE_BYTES_MAX) throw new TriadError("TRIAD_WORKSPACE_FULL", FULL);
+    const { attempt } = this.ports.dispatch;
+    const sha256 = async (): Promise<string> => hash("sha256", await blob.bytes(), "hex");
+    const write = async (): Promise<{ attempt: number; sha256: string }> => {
+      await this.files.write(path, await blob.bytes());
+      return { attempt, sha256: await sha256() };
+    };
+    const written = await this.recorded("write", { path }, write);
+    // Within one attempt, the recorded content counts although a new one would differ, for example by a time in it.
+    if (written.attempt < attempt && written.sha256 !== (await sha256())) await this.recorded("write anew", { path, attempt }, write);
+  }
+
+  async remove(given: string): Promise<void> {
+    const path = pathOf(given);
+    await this.recorded("remove", { path }, () => this.files.remove(path));
+  }
+
+  async run(command: string): Promise<CommandRun> {
+    const { commands, turn, simulatedShell, warn } = this.ports;
+    if (commands === undefined || typeof command !== "string")
+      throw new TriadError("TRIAD_STEP_INVALID", "turn.workspace.run needs a command, and an agent with `workspace: { commands }`");
+    const run = async (): Promise<CommandRun> => {
+      const shell =
+        commands === true ? simulatedShell : sandboxShell(typeof commands === "function" ? await commands(turn) : commands, warn);
+      return this.files.run(command, shell, turn.signal);
+    };
+    return this.recorded("run", { command }, run, "effect");
+  }
+}

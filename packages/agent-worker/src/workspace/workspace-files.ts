@@ -1,0 +1,233 @@
+/** The workspace of one start of a step: reads it, and changes it one call at a time. A change counts once its contents and its map are stored. */
+import { hash } from "node:crypto";
+import { type Dispatch, type FactsDelta, type FileView, limits, nameIn, parsedJson, TriadError } from "@triad/protocol";
+import { type AgentSkills, SKILLS_FOLDER, type SkillFile } from "../authoring/agent-skills.ts";
+import type { CommandRun } from "../authoring/workspace-types.ts";
+import { callMarks } from "../effects/call-marks.ts";
+import type { Shell, ShellFile } from "./shell.ts";
+import { factsOfHead, type Head, headsOf, recordedHead } from "./workspace-head.ts";
+import {
+  type Content,
+  checkSize,
+  contentsOf,
+  FULL,
+  foldersOf,
+  isPath,
+  mapOf,
+  mapText,
+  merged,
+  REMOVED,
+  type StoredFile,
+  type WorkspaceMap,
+  withChanges,
+  withUploads,
+} from "./workspace-map.ts";
+
+export interface WorkspacePorts {
+  readonly dispatch: Dispatch;
+  readonly skills: AgentSkills | undefined;
+  /** What users have sent, oldest first. */
+  uploads(): Promise<readonly FileView[]>;
+  read(id: string): Promise<Buffer>;
+  /** The conversation holds the file, and the answer does not get it. */
+  store(content: Uint8Array, name: string): Promise<FileView>;
+  warn(message: string): void;
+}
+
+/** A file whose content is not stored yet. */
+interface Fresh extends StoredFile {
+  readonly content: Uint8Array;
+}
+
+const sha256Of = (content: Uint8Array): string => hash("sha256", content, "hex");
+const EMPTY = sha256Of(new Uint8Array());
+const shaOf = ({ id }: StoredFile): string => (id === "" ? EMPTY : nameIn(id));
+const fresh = (content: Uint8Array): Fresh => ({ kind: "file", id: "", type: "text/plain", bytes: content.length, content });
+const STORED_AT_ONCE = 8;
+const PATHS_NAMED = 5;
+
+export class WorkspaceFiles {
+  private readonly ports: WorkspacePorts;
+  /** The latest map that this step has stored, in any start. */
+  private head: Head | undefined;
+  private map: WorkspaceMap | undefined;
+  private queue: Promise<unknown> = Promise.resolve();
+
+  constructor(ports: WorkspacePorts) {
+    this.ports = ports;
+    this.head = recordedHead(ports.dispatch);
+  }
+
+  /** What the step's commit sets. */
+  get facts(): FactsDelta | undefined {
+    return factsOfHead(this.ports.dispatch, this.head);
+  }
+
+  private get heads(): readonly Head[] {
+    return this.head === undefined ? headsOf(this.ports.dispatch) : [this.head];
+  }
+
+  private alone<T>(work: (map: WorkspaceMap) => T | Promise<T>): Promise<T> {
+    const done = this.queue.then(async () => {
+      this.map ??= merged((await Promise.all(this.heads.map((head) => this.load(head)))).flat());
+      return work(withUploads(this.map, await this.ports.uploads()));
+    });
+    // The caller gets the error.
+    this.queue = done.catch(() => undefined);
+    return done;
+  }
+
+  /** A map that is lost for good must not end the conversation. */
+  private async load({ map: id }: Head): Promise<readonly WorkspaceMap[]> {
+    const stored = await this.ports.read(id).catch((error: unknown) => {
+      if (!(error instanceof TriadError) || error.code !== "TRIAD_FILE_NOT_FOUND") throw error;
+      return "";
+    });
+    const map = mapOf(parsedJson(stored.toString()));
+    if (map === undefined)
+      this.ports.warn(`the workspace goes on without its earlier files, because the conversation no longer has their map ${id}`);
+    return map === undefined ? [] : [map];
+  }
+
+  private isOfSkills(path: string): boolean {
+    return this.ports.skills !== undefined && `${path}/`.startsWith(`${SKILLS_FOLDER}/`);
+  }
+
+  /** The skills hide what another agent has put into their folder. */
+  private visible(map: WorkspaceMap): ReadonlyMap<string, Content> {
+    return new Map([...contentsOf(map)].filter(([path]) => !this.isOfSkills(path)));
+  }
+
+  skill(path: string): SkillFile | undefined {
+    return this.ports.skills?.files.find((file) => file.path === path);
+  }
+
+  /** Without the skills. */
+  list(): Promise<ReadonlyMap<string, StoredFile>> {
+    return this.alone((map) => new Map([...this.visible(map)].flatMap(([path, one]) => (one.kind === "file" ? [[path, one]] : []))));
+  }
+
+  async bytesOf({ id }: Pick<StoredFile, "id">): Promise<Buffer> {
+    return id === "" ? Buffer.alloc(0) : this.ports.read(id);
+  }
+
+  write(path: string, content: Uint8Array): Promise<void> {
+    return this.alone((map) => {
+      this.checkWritable(path);
+      const all = this.visible(map);
+      const file = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
+      if (file !== undefined) throw new TriadError("TRIAD_WORKSPACE_PATH", `${file} is a file, so it can't be a folder`);
+      const before = all.get(path);
+      if (before?.kind === "folder") throw new TriadError("TRIAD_WORKSPACE_PATH", `${path} is a folder`);
+      const folders = foldersOf(path).map((folder) => [folder, { kind: "folder" }] as const);
+      const mode = before?.kind === "file" && before.isExecutable === true ? { isExecutable: true as const } : {};
+      return this.change(map, new Map<string, Content>([...folders, [path, { ...fresh(content), ...mode }]]));
+    });
+  }
+
+  remove(path: string): Promise<void> {
+    return this.alone((map) => {
+      this.checkWritable(path);
+      const paths = [...this.visible(map).keys()].filter((one) => `${one}/`.startsWith(`${path}/`));
+      return this.change(map, new Map(paths.map((one) => [one, REMOVED])));
+    });
+  }
+
+  private checkWritable(path: string): void {
+    if (this.isOfSkills(path)) throw new TriadError("TRIAD_WORKSPACE_PATH", `the folder ${SKILLS_FOLDER} is read-only`);
+  }
+
+  run(command: string, shell: Shell, signal: AbortSignal): Promise<CommandRun> {
+    return this.alone(async (map) => {
+      const before = this.visible(map);
+      const skills = this.ports.skills?.files ?? [];
+      const stored = new Map([...before.values()].flatMap((one) => (one.kind === "file" ? [[shaOf(one), one]] : [])));
+      const read = async (sha256: string): Promise<Uint8Array> =>
+        skills.find((file) => file.sha256 === sha256)?.content ?? this.bytesOf(stored.get(sha256) ?? { id: sha256 });
+      const files: readonly ShellFile[] = [
+        ...[...before].map(([path, one]) =>
+          one.kind === "file" ? { path, sha256: shaOf(one), isExecutable: one.isExecutable === true } : { path },
+        ),
+        ...skills.map(({ path, sha256, content }) => ({ path, sha256, isExecutable: content.subarray(0, 2).toString() === "#!" })),
+      ];
+      const room = { bytesMax: limits.WORKSPACE_BYTES_MAX, filesMax: 2 * files.length + limits.WORKSPACE_FILES_MAX };
+      const { files: after, contents, others = [], stdout, stderr, exitCode } = await shell({ command, files, ...room }, read, signal);
+      const output = { stdout, stderr, exitCode };
+      const nothing = (why: string): CommandRun => ({
+        ...output,
+        changed: [],
+        removed: [],
+        notKept: `No change was kept, because ${why}.`,
+      });
+      if (after === undefined || after === "too large") return nothing(after === undefined ? "the command was stopped" : FULL);
+      const kept = after.filter(({ path }) => isPath(path) && !this.isOfSkills(path));
+      const changes = await changesOf(
+        before,
+        kept,
+        async (sha256) => stored.get(sha256) ?? fresh(contents?.get(sha256) ?? (await read(sha256))),
+      );
+      try {
+        await this.change(map, changes);
+      } catch (error) {
+        if (error instanceof TriadError && error.code === "TRIAD_WORKSPACE_FULL") return nothing(FULL);
+        throw error;
+      }
+      const isLost = ({ path, sha256 }: ShellFile): boolean =>
+        !isPath(path) || (this.isOfSkills(path) && sha256 !== this.skill(path)?.sha256);
+      return { ...output, ...pathsOf(before, changes), ...notKept([...others, ...after.filter(isLost).map(({ path }) => path)]) };
+    });
+  }
+
+  private async change(map: WorkspaceMap, wanted: ReadonlyMap<string, Content | Fresh>): Promise<void> {
+    if (wanted.size === 0) return;
+    checkSize(map, withChanges(map, wanted, 0));
+    const changes = new Map(wanted);
+    const unstored = [...wanted].flatMap(([path, one]) => ("content" in one ? [[path, one] as const] : []));
+    const store = async ([path, { content, ...file }]: readonly [string, Fresh]): Promise<void> => {
+      const { id, type } = content.length === 0 ? file : await this.ports.store(content, path);
+      changes.set(path, { ...file, id, type });
+    };
+    for (let i = 0; i < unstored.length; i += STORED_AT_ONCE) await Promise.all(unstored.slice(i, i + STORED_AT_ONCE).map(store));
+    const version = Math.max(0, ...this.heads.map((head) => head.version)) + 1;
+    const next = withChanges(map, changes, version);
+    const { id } = await this.ports.store(Buffer.from(mapText(next)), "workspace.json");
+    [this.map, this.head] = [next, { map: id, version }];
+    const marks = callMarks.getStore();
+    if (marks !== undefined) marks.facts = this.facts;
+  }
+}
+
+/** @param fileOf finds a content among the stored ones, or prepares it */
+async function changesOf(
+  before: ReadonlyMap<string, Content>,
+  after: readonly ShellFile[],
+  fileOf: (sha256: string) => Promise<StoredFile>,
+): Promise<ReadonlyMap<string, Content>> {
+  const changes = new Map([...before.keys()].map((path) => [path, REMOVED]));
+  for (const { path, sha256, isExecutable = false } of after) {
+    const old = before.get(path);
+    const isSame =
+      old?.kind === "file"
+        ? shaOf(old) === sha256 && (old.isExecutable === true) === isExecutable
+        : old !== undefined && sha256 === undefined;
+    if (isSame) changes.delete(path);
+    else if (sha256 === undefined) changes.set(path, { kind: "folder" });
+    else {
+      const { isExecutable: _, ...file } = await fileOf(sha256);
+      changes.set(path, isExecutable ? { ...file, isExecutable } : file);
+    }
+  }
+  return changes;
+}
+
+function pathsOf(before: ReadonlyMap<string, Content>, changes: ReadonlyMap<string, Content>): Pick<CommandRun, "changed" | "removed"> {
+  const paths = [...changes.keys()].sort();
+  const isFile = (path: string): boolean => changes.get(path)?.kind === "file";
+  return { changed: paths.filter(isFile), removed: paths.filter((path) => !isFile(path) && before.get(path)?.kind === "file") };
+}
+
+function notKept(paths: readonly string[]): Pick<CommandRun, "notKept"> {
+  if (paths.length === 0) return {};
+  const why = `The folder ${SKILLS_FOLDER} is read-only, and a workspace has no links and no odd names`;
+  return { notKept: `${why}. Not kept: ${JSON.stringify(paths.slice(0, PATHS_NAMED))}${paths.length > PATHS_NAMED ? " and more" : ""}` };
+}

@@ -1,0 +1,49 @@
+/**
+ * How the facts name a workspace. So it is committed with its step, and an undo, a called agent, an ensemble and a branch of a chat treat it like any fact. Pure.
+ *
+ * - H1: A step sets a fact of its own, and removes those that it has read. Two steps that ran side by side leave two facts, and the next reader merges their maps.
+ * - H2: Each recorded call has the step's whole workspace after its change. So a later start goes on from the latest one, before any call is replayed.
+ */
+import { hash } from "node:crypto";
+import type { Dispatch, FactsDelta, Json } from "@triad/protocol";
+
+const PREFIX = "triad:workspace:";
+
+/** `map` is the id of a stored file. */
+export type Head = { readonly map: string; readonly version: number };
+
+function isHead(value: Json | undefined): value is Head {
+  const { map, version } = (value ?? {}) as Partial<Head>;
+  return typeof map === "string" && Number.isSafeInteger(version);
+}
+
+const ownName = ({ task, step, member }: Dispatch): string => PREFIX + hash("sha256", `${task} ${step} ${member}`, "hex").slice(0, 12);
+
+const namesIn = ({ facts }: Dispatch): readonly string[] =>
+  Object.keys(facts)
+    .filter((name) => name.startsWith(PREFIX))
+    .sort();
+
+/** Those that the step began with. */
+export const headsOf = (dispatch: Dispatch): readonly Head[] =>
+  namesIn(dispatch)
+    .map((name) => dispatch.facts[name])
+    .filter(isHead);
+
+/** H2 */
+export function recordedHead(dispatch: Dispatch): Head | undefined {
+  const facts = (dispatch.effects ?? []).flatMap(({ outcome }) =>
+    outcome.kind === "returned" && outcome.facts !== undefined ? [outcome.facts] : [],
+  );
+  if (facts.length === 0) return undefined;
+  const name = ownName(dispatch);
+  return facts
+    .map((one) => one[name])
+    .filter(isHead)
+    .sort((a, b) => b.version - a.version)[0];
+}
+
+/** H1 */
+export function factsOfHead(dispatch: Dispatch, head: Head | undefined): FactsDelta | undefined {
+  return head && { ...Object.fromEntries(namesIn(dispatch).map((name) => [name, null])), [ownName(dispatch)]: head };
+}

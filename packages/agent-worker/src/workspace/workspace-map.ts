@@ -1,0 +1,150 @@
+/**
+ * A workspace is a map from paths to stored files. Pure.
+ *
+ * - M1: Each entry has the version that set it, and a removed path keeps an entry. So the maps of steps that ran side by side merge: the later change of a path wins.
+ * - M2: A user's file enters once for each time that it was sent. An earlier file of its name gets another name, and is not lost.
+ */
+import { posix } from "node:path";
+import { type FileView, limits, TriadError } from "@triad/protocol";
+import { z } from "zod";
+import { HOME } from "./shell.ts";
+
+const PATH_LENGTH_MAX = 512;
+const REMOVED_KEPT = 1_000;
+
+export const isPath = (path: string): boolean =>
+  path.length <= PATH_LENGTH_MAX &&
+  path.isWellFormed() &&
+  !/\p{Cc}/u.test(path) &&
+  path.split("/").every((name) => !/^\.{0,2}$/.test(name));
+
+const count = z.number().int().min(0);
+const fileSchema = z.object({
+  kind: z.literal("file"),
+  /** Empty if the file is, because the store takes no empty files. */
+  id: z.string(),
+  type: z.string(),
+  bytes: count,
+  isExecutable: z.exactOptional(z.literal(true)),
+  /** The user has sent it, so it does not count for the limit. */
+  isUpload: z.exactOptional(z.literal(true)),
+});
+const contentSchema = z.union([fileSchema, z.object({ kind: z.enum(["folder", "removed"]) })]);
+/** `upload` orders the user's files after what they replace, and before any later change. */
+const entrySchema = z.object({ content: contentSchema, version: count, upload: count });
+const storedSchema = z.object({
+  entries: z.array(z.tuple([z.string().refine(isPath), entrySchema])),
+  taken: z.array(z.tuple([z.string(), count])),
+});
+
+export interface StoredFile {
+  readonly kind: "file";
+  readonly id: string;
+  readonly type: string;
+  readonly bytes: number;
+  readonly isExecutable?: true;
+  readonly isUpload?: true;
+}
+export type Content = StoredFile | { readonly kind: "folder" | "removed" };
+
+interface Entry {
+  readonly content: Content;
+  readonly version: number;
+  readonly upload: number;
+}
+
+export interface WorkspaceMap {
+  readonly entries: ReadonlyMap<string, Entry>;
+  /** How often each file of the user has entered. */
+  readonly taken: ReadonlyMap<string, number>;
+}
+
+export const REMOVED: Content = { kind: "removed" };
+
+export const mapText = ({ entries, taken }: WorkspaceMap): string => JSON.stringify({ entries: [...entries], taken: [...taken] });
+
+/** Undefined if this is no map. Any request can set a fact, so its paths are checked too. */
+export function mapOf(json: unknown): WorkspaceMap | undefined {
+  const { data } = storedSchema.safeParse(json);
+  return data && { entries: new Map(data.entries), taken: new Map(data.taken) };
+}
+
+/** M1 */
+export function merged(maps: readonly WorkspaceMap[]): WorkspaceMap {
+  const all = maps.flatMap(({ entries }) => [...entries]).sort(([, a], [, b]) => a.version - b.version || a.upload - b.upload);
+  return { entries: new Map(all), taken: new Map(maps.flatMap(({ taken }) => [...taken]).sort(([, a], [, b]) => a - b)) };
+}
+
+/** The files and folders that exist, sorted by path. */
+export const contentsOf = ({ entries }: WorkspaceMap): ReadonlyMap<string, Content> =>
+  new Map(
+    [...entries]
+      .flatMap(([path, { content }]) => (content.kind === "removed" ? [] : [[path, content] as const]))
+      .sort(([a], [b]) => (a < b ? -1 : 1)),
+  );
+
+export const foldersOf = (path: string): readonly string[] => [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index));
+
+/** M2. @param uploads all that the user has sent, oldest first */
+export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): WorkspaceMap {
+  const [entries, taken, seen] = [new Map(map.entries), new Map(map.taken), new Map<string, number>()];
+  const folders = new Set([...contentsOf(map)].flatMap(([path, { kind }]) => [...foldersOf(path), ...(kind === "folder" ? [path] : [])]));
+  const put = (path: string, content: Content): void => {
+    const { version = 0, upload = 0 } = entries.get(path) ?? {};
+    entries.set(path, { content, version, upload: upload + 1 });
+  };
+  const setAside = (path: string, content: Content): void => {
+    const { dir, name, ext } = posix.parse(path);
+    const pathAt = (n: number): string => posix.join(dir, `${name}.${n}${ext}`);
+    let n = 1;
+    while (folders.has(pathAt(n)) || (entries.get(pathAt(n))?.content.kind ?? "removed") !== "removed") n++;
+    put(pathAt(n), content);
+  };
+  for (const { id, name, type, bytes } of uploads) {
+    const key = `${id} ${name}`;
+    const times = (seen.get(key) ?? 0) + 1;
+    seen.set(key, times);
+    if (times <= (taken.get(key) ?? 0)) continue;
+    taken.set(key, times);
+    const path = isPath(name) ? name : "file";
+    const before = entries.get(path)?.content;
+    if (before?.kind === "file" && before.id !== id) setAside(path, before);
+    put(path, { kind: "file", id, type, bytes, isUpload: true });
+  }
+  // A user, or one of two steps, may have put a file where the other has a folder.
+  for (const path of folders) {
+    const content = entries.get(path)?.content;
+    if (content?.kind !== "file") continue;
+    setAside(path, content);
+    put(path, { kind: "folder" });
+  }
+  return { entries, taken };
+}
+
+export function withChanges({ entries, taken }: WorkspaceMap, changes: ReadonlyMap<string, Content>, version: number): WorkspaceMap {
+  const all = new Map([...entries, ...[...changes].map(([path, content]) => [path, { content, version, upload: 0 }] as const)]);
+  const removed = [...all].filter(([, { content }]) => content.kind === "removed").sort(([, a], [, b]) => b.version - a.version);
+  for (const [path] of removed.slice(REMOVED_KEPT)) all.delete(path);
+  return { entries: all, taken };
+}
+
+export const FULL: string = `a workspace may have ${limits.WORKSPACE_BYTES_MAX / 2 ** 20} MiB, and ${limits.WORKSPACE_FILES_MAX} files and folders`;
+
+/** A workspace that is too large after a merge can still shrink. @throws TriadError TRIAD_WORKSPACE_FULL */
+export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
+  const sizeOf = (map: WorkspaceMap): readonly [bytes: number, count: number] => {
+    const own = [...contentsOf(map).values()].filter((one) => one.kind !== "file" || one.isUpload !== true);
+    return [own.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0), own.length];
+  };
+  const [[bytes, files], [bytesBefore, filesBefore]] = [sizeOf(after), sizeOf(before)];
+  if (bytes > Math.max(bytesBefore, limits.WORKSPACE_BYTES_MAX) || files > Math.max(filesBefore, limits.WORKSPACE_FILES_MAX))
+    throw new TriadError("TRIAD_WORKSPACE_FULL", FULL);
+}
+
+/** @throws TriadError TRIAD_WORKSPACE_PATH */
+export function pathOf(given: string): string {
+  const path = typeof given === "string" ? posix.relative(HOME, posix.resolve(HOME, given)) : "";
+  if (isPath(path)) return path;
+  const wanted = `a path is relative, stays in the workspace, and has at most ${PATH_LENGTH_MAX} characters`;
+  throw new TriadError("TRIAD_WORKSPACE_PATH", `${JSON.stringify(String(given).slice(0, 80))} is not possible: ${wanted}`);
+}

@@ -1,0 +1,83 @@
+/** What a model gets of a workspace: its tools, and the words about them in its instructions. */
+import { z } from "zod";
+import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
+import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
+import type { Tool } from "../authoring/turn.ts";
+import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
+import { READ_FILE, readerTool } from "../models/file-reader.ts";
+import { runInOrder } from "../models/use-tool.ts";
+import { shortened } from "./shell.ts";
+import type { StepWorkspace } from "./step-workspace.ts";
+
+type Tools = Readonly<Record<string, Tool>>;
+
+const SHOWN_LENGTH_MAX = 16_000;
+const PATHS_SHOWN = 100;
+const name = z.string().min(1).max(1_024).describe("The file's relative path in the workspace");
+
+const FILE_TOOLS: Tools = {
+  [READ_FILE]: readerTool(
+    "Reads a page of a file of the workspace: a text, a document or a picture. The last page has no `next`. The name . lists all files.",
+    async (path, from, { turn }: ToolContext) =>
+      /^\.\/?$/.test(path) ? turn.workspace.list() : (turn.workspace as StepWorkspace).page(path, from),
+  ),
+  write_file: defineTool({
+    description: "Writes a text file into the workspace. It replaces a file of that name.",
+    inputSchema: z.object({ name, content: z.string() }),
+    async execute(input, { turn }) {
+      await turn.workspace.write(input.name, input.content);
+      return `Wrote ${input.name}.`;
+    },
+  }),
+  attach: defineTool({
+    description: "Gives a file of the workspace to the user, with your answer. The user gets no file without this.",
+    inputSchema: z.object({ name }),
+    async execute(input, { turn }) {
+      const content = await turn.workspace.read(input.name);
+      if (content.length === 0) throw new Error(`${input.name} is empty.`);
+      return `Attached ${(await turn.file(content, input.name)).name}.`;
+    },
+  }),
+};
+
+const RUNS =
+  "Runs a shell command in the workspace. Use relative paths. Only the files there last until the next command, not variables and not /tmp.";
+const SIMULATED =
+  "There is no network, and nothing can be installed. It has the usual Unix tools, awk, jq, yq, xan, sqlite3, and python3 with its standard library. " +
+  "`to-text FILE [SHEET]` prints a PDF, an Office document or a text in any encoding as UTF-8. A sheet comes as CSV.";
+
+const bashOf = (description: string): Tool =>
+  defineTool({
+    description,
+    inputSchema: z.object({ command: z.string().min(1) }),
+    async execute({ command }, { turn }) {
+      const { stdout, stderr, exitCode, changed, removed, notKept } = await turn.workspace.run(command);
+      const paths = Object.entries({ changed, removed }).flatMap(([kind, all]) =>
+        all.length === 0 ? [] : [[kind, all.length > PATHS_SHOWN ? [...all.slice(0, PATHS_SHOWN), "…"] : all]],
+      );
+      const output = { stdout: shortened(stdout, SHOWN_LENGTH_MAX), stderr: shortened(stderr, SHOWN_LENGTH_MAX / 4) };
+      return { exitCode, ...Object.fromEntries(paths), ...(notKept === undefined ? {} : { notKept }), ...output };
+    },
+  });
+const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS)];
+
+/** An author's tool of the same name wins. */
+export function withWorkspaceTools(own: Tools, workspace: WorkspaceDefinition | undefined): Tools {
+  if (workspace === undefined) return own;
+  const { commands } = workspace;
+  const ready: Tools = { ...FILE_TOOLS, ...(commands === undefined ? {} : { bash: commands === true ? SIMULATED_BASH : REAL_BASH }) };
+  const tools = { ...ready, ...own };
+  for (const tool of Object.keys(ready)) runInOrder(tools[tool] as Tool);
+  return tools;
+}
+
+export function withWorkspaceWords(instructions: string, workspace: WorkspaceDefinition | undefined): string {
+  if (workspace === undefined) return instructions;
+  const files =
+    "You have a workspace: a folder whose files last as long as this conversation. The user's files are in it, under their names.";
+  const skills = workspace.skills?.list.map((skill) => `- ${skill.name} (${skill.path}): ${skill.description}`) ?? [];
+  const about =
+    `Its read-only folder ${SKILLS_FOLDER} has these skills. If one fits the task, read its SKILL.md first, and follow it. ` +
+    "The paths in a skill start at its own folder.";
+  return `${instructions}\n\n${[files, ...(skills.length === 0 ? [] : [about, ...skills])].join("\n")}`;
+}
