@@ -537,6 +537,9 @@ importers:
       '@triad/protocol':
         specifier: workspace:*
         version: link:../protocol
+      ai:
+        specifier: 'catalog:'
+        version: 7.0.173(zod@4.6.7)
       ajv:
         specifier: 'catalog:'
         version: 8.20.0

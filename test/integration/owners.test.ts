@@ -34,7 +34,7 @@ const statuses = async (answers: readonly Promise<Answer>[]): Promise<readonly n
 async function stateOfAda(): Promise<unknown> {
   const { tasks } = await house.owner.tasks({ user: "ada", space: "acme", limit: 200 });
   const conversations = await Promise.all(tasks.map(({ conversation }) => house.owner.conversation(conversation)));
-  return [tasks, conversations, await house.owner.users.get("ada", { space: "acme" })];
+  return [tasks, conversations, (await ada.send("GET", "/v1/chat")).json, await house.owner.users.get("ada", { space: "acme" })];
 }
 
 beforeAll(async () => {
@@ -95,7 +95,9 @@ describe("a person", () => {
       const [task] = hers.tasks;
       const answers = await Promise.all([
         ...hers.files.map((id) => who.send("GET", `/v1/files/${id}`)),
-        ...[`/v1/tasks/${task}`, `/v1/tasks/${task}/parts`, "/v1/users/memory?user=ada"].map((path) => who.send("GET", path)),
+        ...[`/v1/tasks/${task}`, `/v1/tasks/${task}/parts`, "/v1/users/memory?user=ada", "/v1/chat", "/v1/chat/stored"].map((path) =>
+          who.send("GET", path),
+        ),
         ...[who.mcp("get", { task }), who.a2a("GetTask", { id: task }), who.a2a("ListTasks", { includeArtifacts: true })],
       ]);
       for (const { text } of answers) expect(text).toContain(SECRET);
@@ -103,6 +105,24 @@ describe("a person", () => {
       expect((await who.send("POST", `/v1/tasks/${task}/feedback`, { quality: 1 })).status).toBe(200);
     }
     expect((await ada.send("GET", "/v1/chat/support/stream")).text).toContain(SECRET);
+  });
+
+  it("has stored chats after signing in, also those that a server has begun", async () => {
+    const ida = await signedIn("ida");
+    await staff.send("POST", "/v1/chat", {
+      id: "begun",
+      user: "ida",
+      message: { id: "m0", role: "user", parts: [{ type: "text", text: "One" }] },
+    });
+    await ida.page("begun", "Two");
+    await ida.page("own", "Three");
+    expect((await ida.send("GET", "/v1/chat")).json.chats).toMatchObject([{ title: "Three" }, { title: "One" }]);
+    const { tasks } = await house.owner.tasks({ user: "ida", space: "acme" });
+    const conversation = tasks.at(-1)?.conversation ?? "";
+    expect(tasks.filter((task) => task.conversation === conversation)).toHaveLength(2);
+    await staff.run({ input: `Note ${SECRET}`, user: "staff", conversation });
+    for (const path of ["/v1/chat/begun", "/v1/chat/begun/stream"]) expect((await ida.send("GET", path)).text).not.toContain(SECRET);
+    expect((await ida.send("DELETE", "/v1/chat/own")).status).toBe(200);
   });
 
   it("goes on in their conversations, under the name or the whole id", async () => {

@@ -5,13 +5,25 @@ import { parsedChat } from "./chat-uploads.ts";
 export const TEAM = "triad";
 
 /** Returns the body for the coordinator, or the answer that refuses the request. @param agents the first one is the default */
-export function allowedBody(bytes: ArrayBuffer | undefined, agents: readonly string[]): string | Response {
-  const { id, messages, trigger, messageId, model = agents[0] } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
-  if (!Array.isArray(messages)) return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
-  if (!messages.every(isOfChat)) return refusal(403, "TRIAD_FORBIDDEN", "A page can send only messages of the user and the assistant.");
+export function allowedBody(bytes: ArrayBuffer | undefined, agents: readonly string[], isStored: boolean): string | Response {
+  const {
+    id,
+    messages,
+    message: last,
+    trigger,
+    messageId,
+    parentId,
+    model = agents[0],
+  } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
+  // Beside `messages`, it is a field of the page's own.
+  const message = messages === undefined || isStored ? last : undefined;
+  const sent = messages ?? (message !== undefined || isStored ? [] : undefined);
+  if (!Array.isArray(sent)) return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
+  if (![...sent, ...(message === undefined ? [] : [message])].every(isOfChat))
+    return refusal(403, "TRIAD_FORBIDDEN", "A page can send only messages of the user and the assistant.");
   if (typeof model !== "string" || !agents.some((agent) => agentIn(agent) === agentIn(model)))
     return refusal(403, "TRIAD_FORBIDDEN", "This page may not ask this agent. Its server lists the allowed ones in `agents`.");
-  return JSON.stringify({ id, messages, trigger, messageId, model });
+  return JSON.stringify({ id, messages, message, trigger, messageId, parentId, model });
 }
 
 const isOfChat = (message: { readonly role?: unknown } | null): boolean => message?.role === "user" || message?.role === "assistant";

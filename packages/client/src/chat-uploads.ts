@@ -25,8 +25,8 @@ export async function withFileIds(
 ): Promise<ArrayBuffer | string | Response> {
   const text = typeof body === "string" ? body : new TextDecoder().decode(body);
   const request = text.includes(";base64,") ? parsedChat(text) : undefined;
-  if (!Array.isArray(request?.messages)) return body;
-  const messages = request.messages as readonly (PageMessage | null)[];
+  const messages = [request?.messages ?? [], request?.["message"] ?? []].flat() as readonly (PageMessage | null)[];
+  if (messages.length === 0) return body;
   for (const [at, message] of messages.entries()) {
     for (const part of (Array.isArray(message?.parts) ? message.parts : []) as readonly (PagePart | null)[]) {
       const bytes = part?.type === "file" ? await bytesOf(part.url) : undefined;

@@ -1,5 +1,6 @@
 /** Requests whose senders name no idempotency key, as in most protocols for chats. */
 import { z } from "zod";
+import { chatPlaceSchema } from "./chats.ts";
 import { SHOWN_LENGTH_MAX } from "./limits.ts";
 import { id, optional, type Shape, text } from "./schema-parts.ts";
 
@@ -15,6 +16,8 @@ export const sender = z.object({
   repeats: optional(z.literal(true)),
   /** The task must come right after this one in its conversation. Otherwise it is refused with TRIAD_TASK_CONFLICT. */
   follows: optional(id),
+  /** The task is a message of a stored chat. From feature level 4. */
+  place: optional(chatPlaceSchema),
 });
 /** A request without an idempotency key. If an equal one lost its connection before the answer was complete, this one gets its task. */
 export interface RequestSender extends Shape<typeof sender> {}

@@ -9,7 +9,7 @@ import { SCORED_CALLS_MAX, SCORES_MAX, VARIANTS_MAX } from "./score-names.ts";
 import { costUsd } from "./task.ts";
 
 /** `share`: of the conversations. */
-export const scoresSchema = list(z.object({ name: token, share }), SCORES_MAX, 1);
+export const scoresSchema = list(z.object({ name: token, share }), SCORES_MAX);
 
 const variant = z.object({
   name: token,

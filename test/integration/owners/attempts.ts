@@ -23,6 +23,8 @@ export async function makeThings(ada: Person): Promise<Things> {
   const kept = (await ada.run({ input: KEEP, conversation: "support", files: [upload], idempotencyKey: "same" })).json;
   const asking = (await ada.run({ input: `Ask ${SECRET}`, conversation: "waits" })).json;
   const page = await ada.page("support", `Ask ${SECRET}`);
+  const message = { id: "m1", role: "user", parts: [{ type: "text", text: KEEP }] };
+  await ada.send("POST", "/v1/chat", { id: "stored", message });
   await ada.complete(["Ask again"], {}, NAMED);
   const response = (await ada.respond(KEEP)).json.id;
   const mcp = await ada.mcp("ask", { message: `Call Ask ${SECRET}`, conversation: "tools" });
@@ -83,6 +85,11 @@ export const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   createResponse: (who, { response, tasks }) =>
     [response, ...tasks.map((task) => `resp_${task}`)].map((id) => who.respond(TELL, { previous_response_id: id })),
   resumeChat: (who) => [who.send("GET", "/v1/chat/support/stream")],
+  listChats: (who) => ["", "?user=ada"].map((query) => who.send("GET", `/v1/chat${query}`)),
+  getChat: (who) => ["", "?user=ada", "/stream"].map((rest) => who.send("GET", `/v1/chat/stored${rest}`)),
+  changeChat: (who) => [who.send("PATCH", "/v1/chat/stored", { title: "Mine" })],
+  removeChat: (who) => [who.send("DELETE", "/v1/chat/stored")],
+  getChatFile: (who, { files }) => files.map((id) => who.send("GET", `/v1/chat/stored/files/${id}`)),
   stopChat: (who) => [who.send("POST", "/v1/chat/support/stop", {})],
   sendChatMessage: (who, { pageQuestion: toolCallId, files }) => [
     who.page("support", "", {

@@ -17,6 +17,7 @@ import {
 } from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate, type Template } from "../core/index.ts";
+import { chatProblems, chatsSchema, titlesOf } from "./chat-fields.ts";
 import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
 import { guarded } from "./guardrails.ts";
 import type { AgentTools, Models } from "./instructed-agent.ts";
@@ -140,6 +141,7 @@ const teamSchema = z.strictObject({
   description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
   cancelOnDisconnect: z.exactOptional(z.array(z.enum(CLIENT_PROTOCOLS)).max(CLIENT_PROTOCOLS.length)),
   memory: z.exactOptional(memorySchema),
+  chats: z.exactOptional(chatsSchema),
   model: models.optional(),
   price: z.exactOptional(price),
   limits: z.exactOptional(modelLimits),
@@ -194,7 +196,12 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
   }
   const { team, problems } = withRouting(parsed.data);
   const skills = team.skills ?? [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
-  problems.push(...problemsOf(team, skills), ...instructedProblems(parsed.data), ...scoreProblems(parsed.data));
+  problems.push(
+    ...problemsOf(team, skills),
+    ...instructedProblems(parsed.data),
+    ...scoreProblems(parsed.data),
+    ...chatProblems(parsed.data),
+  );
   const templates = new Map<string, Template>();
   const templateErrors: TriadError[] = [];
   for (const agent of team.agents) {
@@ -226,7 +233,11 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
     return Object.freeze({ ...asWritten, ...varied.fields, ...(team.failover === true ? { failover: true as const } : {}) });
   });
   const scores = scoresOf(team);
-  const scoring = scores.length === 0 ? {} : { scores, scorer: scoringAgentOf(scores) };
+  const titles = titlesOf(team);
+  const scoring = {
+    ...(scores.length === 0 ? {} : { scores }),
+    ...(scores.length + titles.length === 0 ? {} : { scorer: scoringAgentOf(scores, titles) }),
+  };
   const whole = { name: team.name, skills, negotiation: Object.freeze(team.negotiation), agents: Object.freeze(agents), ...scoring };
   if (templateErrors.length === 0) problems.push(...unusedVariants(team, agents));
   for (const model of modelsOfTwoLimits(whole))
@@ -240,6 +251,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
     ...(team.description === undefined ? {} : { description: team.description }),
     ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
+    ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0) ? { checksMessages: true as const } : {}),
     [TEAM]: true,
   });

@@ -34,13 +34,14 @@ export interface AgentDefinition
   readonly changes?: ReadonlyMap<string, AgentChange>;
 }
 
-export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs"> {
+export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats"> {
   readonly name: string;
   readonly skills: readonly string[];
   readonly negotiation: NegotiationManifest;
   readonly agents: readonly AgentDefinition[];
-  /** Both are absent if the team has no scores. */
+  /** Absent if the team has none. */
   readonly scores?: readonly ScoreDefinition[];
+  /** Computes the scores, and the titles of chats. */
   readonly scorer?: AgentDefinition;
   /** Set if it has `guardrails`. */
   readonly checksMessages?: true;
@@ -56,7 +57,7 @@ export interface ScoreDefinition extends ModelChange {
 }
 
 /** Every model that the team declares: of its agents, their variants and its scores, with the lists. */
-export function declaredModels({ agents, scores = [] }: Pick<TeamDefinition, "agents" | "scores">): readonly Partial<DeclaredModel>[] {
-  const all = [...agents, ...agents.flatMap(({ changes }) => [...(changes?.values() ?? [])]), ...scores];
+export function declaredModels({ agents, scorer }: Pick<TeamDefinition, "agents" | "scorer">): readonly Partial<DeclaredModel>[] {
+  const all = [...agents, ...agents.flatMap(({ changes }) => [...(changes?.values() ?? [])]), ...(scorer?.changes?.values() ?? [])];
   return all.flatMap((one) => [one, ...(one.fallbacks ?? [])]);
 }

@@ -42,6 +42,7 @@ export function manifestOf(team: TeamDefinition): TeamManifest {
     ...(team.description === undefined ? {} : { description: team.description }),
     ...(team.userRetentionMs === undefined ? {} : { userRetentionMs: team.userRetentionMs }),
     ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
+    ...(team.chats === undefined ? {} : { chats: team.chats }),
     skills: team.skills,
     negotiation: team.negotiation,
     agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(agentManifestOf),

@@ -1,5 +1,5 @@
 /** The `scores` of a team: checks them, and makes the agent that computes them. */
-import { isFactName, isToken, limits, type ModelLimits, RATING_SCORE, SCORES_MAX, SCORING_AGENT } from "@triad/protocol";
+import { isFactName, isToken, limits, type ModelLimits, RATING_SCORE, SCORES_MAX, SCORING_AGENT, TITLE_TASK } from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate } from "../core/index.ts";
 import type { AgentDefinition, ScoreDefinition } from "./definition.ts";
@@ -81,6 +81,7 @@ export function scoreProblems({ scores = {}, learnFrom = RATING_SCORE, model, ag
     one.judge !== undefined && (one.model ?? model) === undefined ? [`scores.${name}: a judge needs a model; give it or the team one`] : [],
   );
   if (Object.hasOwn(scores, RATING_SCORE)) problems.push(`scores: the name "${RATING_SCORE}" is needed for people's ratings`);
+  if (Object.hasOwn(scores, TITLE_TASK)) problems.push(`scores: the name "${TITLE_TASK}" is needed for the titles of chats`);
   if (learnFrom !== RATING_SCORE && !Object.hasOwn(scores, learnFrom)) problems.push(`learnFrom: the team has no score "${learnFrom}"`);
   else if (scores[learnFrom]?.share === 0)
     problems.push(`learnFrom: the score "${learnFrom}" has the share 0, so nothing could be learned`);
@@ -89,9 +90,10 @@ export function scoreProblems({ scores = {}, learnFrom = RATING_SCORE, model, ag
   return problems;
 }
 
-/** Each score is a variant of this agent, so that it has its own model. */
-export function scoringAgentOf(scores: readonly ScoreDefinition[]): AgentDefinition {
-  const functions = new Map(scores.map(({ name, score: run }) => [name, run]));
+/** Each score is a variant of this agent, so that it has its own model. @param others run like scores, but not for each task */
+export function scoringAgentOf(scores: readonly ScoreDefinition[], others: readonly ScoreDefinition[]): AgentDefinition {
+  const all = [...scores, ...others];
+  const functions = new Map(all.map(({ name, score: run }) => [name, run]));
   const template = "{{input:text}}";
   return {
     name: SCORING_AGENT,
@@ -101,7 +103,7 @@ export function scoringAgentOf(scores: readonly ScoreDefinition[]): AgentDefinit
     ...{ timeoutMs: limits.TIMEOUT_MS_DEFAULT, retry: RETRY, concurrency: CONCURRENCY },
     view: { textTokens: 0, factTokens: 0 },
     scores: scores.map(({ name, share }) => ({ name, share })),
-    changes: new Map(scores.map(({ name, share: _share, score: _score, ...change }) => [name, change])),
+    changes: new Map(all.map(({ name, share: _share, score: _score, ...change }) => [name, change])),
     step: (turn) => scoringStep(turn as Turn & ScoringTurn, functions),
   };
 }

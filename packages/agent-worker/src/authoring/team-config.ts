@@ -1,5 +1,7 @@
 /** What the author of a team declares. */
+
 import type { AgentName, ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
+import type { ChatsConfig } from "./chat-fields.ts";
 import type { Guardrails } from "./guardrails.ts";
 import type { Guardrail, InstructedFields, ModelSettings, Models, OutputGuardrail } from "./instructed-agent.ts";
 import type { Handoff, LoopHooks } from "./loop-controls.ts";
@@ -76,6 +78,8 @@ export interface TeamConfig {
    * Default: 90 days. Turn it on only if your server sets `user`, and not the user's own browser.
    */
   readonly memory?: boolean | { readonly retention: number | string };
+  /** Settings of the chats that Triad stores for pages. */
+  readonly chats?: ChatsConfig;
   /** For agents that name no model, like `price` and `limits`. */
   readonly model?: Models;
   readonly price?: Price;

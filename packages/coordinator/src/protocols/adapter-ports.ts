@@ -3,14 +3,15 @@ import type { Guard } from "../api/access/guard.ts";
 import type { SignInOptions } from "../api/access/sign-in.ts";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
+import type { FileKeeper } from "../log/files/file-keeper.ts";
 import type { Sha256 } from "../ports.ts";
-import type { FilePorts } from "./chats/chat-files.ts";
 import type { PartPorts } from "./parts/task-parts.ts";
 
-export interface AdapterPorts extends PartPorts, Pick<FilePorts, "files"> {
+export interface AdapterPorts extends PartPorts {
+  readonly files: Pick<FileKeeper, "add" | "read" | "garbage">;
   readonly level: () => number;
   readonly reads: Pick<Reads, "current" | "found">;
-  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel">;
+  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel" | "forget">;
   readonly sha256: Sha256;
   /** For routes that need no key, but show more with one. */
   readonly guard: Pick<Guard, "callerOf">;

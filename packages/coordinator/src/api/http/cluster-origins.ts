@@ -47,9 +47,9 @@ export function allowOrigins(server: FastifyInstance, origins: () => readonly st
     for (const [name, value] of Object.entries(headers)) reply.raw.setHeader(name, value);
     if (!isQuestion) return;
     reply.headers({
-      "access-control-allow-methods": "GET, POST, DELETE",
+      "access-control-allow-methods": "GET, POST, PATCH, DELETE",
       "access-control-allow-headers":
-        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-user, triad-purpose, " +
+        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-history, triad-user, triad-purpose, " +
         "a2a-version, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id",
       "access-control-max-age": String(PREFLIGHT_SECONDS),
     });

@@ -5,6 +5,7 @@
  * - G2: Each object is removed by itself. One that fails or hangs holds up no other, and is tried again later.
  */
 import { type Command, limits, messageOf, TriadError } from "@triad/protocol";
+import { withBranches } from "../../rules/state/chat-store.ts";
 import type { GarbageRecord, UploadRecord } from "../../rules/state/file-records.ts";
 import { fileOf } from "../../rules/state/files.ts";
 import { keys } from "../../rules/state/keys.ts";
@@ -75,8 +76,8 @@ export class Garbage {
    */
   async after(conversation: string, removal: () => Promise<void>): Promise<void> {
     const { state } = this.ports;
-    const prefix = keys.heldFiles(conversation);
-    const ids = new Set(Array.from(state.list(prefix).keys(), (key) => key.slice(prefix.length)));
+    const prefixes = withBranches(state, conversation).map(keys.heldFiles);
+    const ids = new Set(prefixes.flatMap((prefix) => Array.from(state.list(prefix).keys(), (key) => key.slice(prefix.length))));
     const objects = new Set([...ids].map((id) => fileOf(state, id)?.object));
     await removal();
     if (ids.size === 0) return;

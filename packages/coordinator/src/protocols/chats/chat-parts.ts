@@ -6,7 +6,14 @@ import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
 import { seenIn, withoutRepetition } from "./without-repetition.ts";
 
-/** A notice is a step of its own before the first, so that no failed attempt takes it back. @param said the chat as the client shows it */
+/** A notice is a step of its own before the first, so that no failed attempt takes it back. */
+export function* noticeParts(notice: string | undefined): Generator<Part> {
+  if (notice === undefined) return;
+  yield { type: "text", step: 0, text: `${notice}\n\n` };
+  yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
+}
+
+/** @param said the chat as the client shows it */
 export async function* chatParts(
   ports: PartPorts,
   taken: ChatTask,
@@ -14,10 +21,7 @@ export async function* chatParts(
   signal: AbortSignal,
 ): AsyncGenerator<Part, void> {
   const { task, answered, notice } = taken;
-  if (notice !== undefined) {
-    yield { type: "text", step: 0, text: `${notice}\n\n` };
-    yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
-  }
+  yield* noticeParts(notice);
   const parts = partsOf(task, ports, signal);
   yield* answered === undefined ? parts : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));
 }

@@ -5,7 +5,7 @@
  * - N2: The chats of somebody who has signed in belong to that person.
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { encodeCanonical } from "@triad/protocol";
+import { type ChatPlace, encodeCanonical, limits } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { headerName, userIn } from "../../api/http/name-headers.ts";
 import type { Sha256 } from "../../ports.ts";
@@ -45,6 +45,8 @@ export interface ChatRequest {
   readonly repeats: boolean;
   /** The response that this request follows, if the client names one, and how many answers its task had then. */
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
+  /** Where its task stands, if the chat is stored. */
+  readonly place?: ChatPlace | undefined;
 }
 
 /** Whether a chat ends as a request must: with words or files of the user. */
@@ -52,8 +54,6 @@ export function endsWithUser(said: readonly Said[]): boolean {
   const last = said.at(-1);
   return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
 }
-
-export const CHAT_ID_LENGTH_MAX = 1_000;
 
 export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
   chat: inHeaders.chat ?? inBody.chat,
@@ -63,7 +63,8 @@ export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
 /** @throws TriadError TRIAD_BAD_REQUEST */
 export function namesIn(headers: IncomingHttpHeaders): ChatNames {
   return {
-    chat: headerName(headers, "triad-chat", CHAT_ID_LENGTH_MAX) ?? headerName(headers, "x-openwebui-chat-id", CHAT_ID_LENGTH_MAX),
+    chat:
+      headerName(headers, "triad-chat", limits.CHAT_ID_LENGTH_MAX) ?? headerName(headers, "x-openwebui-chat-id", limits.CHAT_ID_LENGTH_MAX),
     user: userIn(headers),
   };
 }

@@ -27,7 +27,7 @@ import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
 export interface ChatTask {
   readonly task: string;
   /** The question that the request has answered. Only what comes after its answer belongs to this request. */
-  readonly answered?: string;
+  readonly answered?: string | undefined;
   /** The answer does not fit the question. It is asked again, with this complaint. */
   readonly complaint?: string | undefined;
   /** The person must be told this before the answer. */
@@ -49,12 +49,13 @@ export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promi
   return new ChatMessage(ports, request).take();
 }
 
-class ChatMessage {
+/** A stored chat finds the task itself, and uses only `sender`, `answer` and `submit` (ai-sdk/stored-message.ts). */
+export class ChatMessage {
   private readonly ports: AdapterPorts;
   private readonly request: ChatRequest;
   private readonly session: Session;
   private readonly digests: ChatDigests;
-  private readonly sender: RequestSender;
+  readonly sender: RequestSender;
   /** The place of the agent's last message, or -1. */
   private readonly lastAnswer: number;
   /** The id of this message as an answer: it names the chat up to here, and then the request. */
@@ -164,7 +165,7 @@ class ChatMessage {
     return [...new Set(texts)].join("\n");
   }
 
-  private async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
+  async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
     if (this.request.said.at(-1)?.files !== undefined) return this.answerWithFiles(task, question);
@@ -211,7 +212,7 @@ class ChatMessage {
     }
   }
 
-  private async submit(
+  async submit(
     where: Pick<SubmitRequest, "conversation" | "whenBusy">,
     history: readonly Said[],
     follows?: string,
@@ -231,7 +232,8 @@ class ChatMessage {
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
-    const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }) };
+    const { place } = this.request;
+    const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }), ...(place === undefined ? {} : { place }) };
     const task = await this.session.open(order, sender, usersMessages(history, observations, attached));
     if (task !== follows) await noteOpener(this.ports, caller, task);
     return task;
@@ -239,7 +241,7 @@ class ChatMessage {
 }
 
 /** A task needs a text. A message without words gets the names of its files. */
-function inputOf(said: readonly Said[]): string {
+export function inputOf(said: readonly Said[]): string {
   const { text = "", files = [] } = said.at(-1) ?? {};
   return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }

@@ -1,9 +1,9 @@
-/** Records that end at a time of their own: uploads, files that no task has taken, and what is remembered of users. A `record` is only removed, and its id is its key. */
+/** Records that end at a time of their own: uploads, files that no task has taken, what is remembered of users, and stored chats. A `record` is only removed, and its id is its key. */
 import type { Application } from "./application.ts";
 import { keys } from "./keys.ts";
 import type { DueRecord } from "./records.ts";
 
-export type Expiring = "upload" | "file" | "user" | "record";
+export type Expiring = "upload" | "file" | "user" | "chat" | "record";
 
 export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: number): void {
   tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });

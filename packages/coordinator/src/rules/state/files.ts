@@ -28,9 +28,13 @@ export const fileOf = (tx: StateReader, id: string): FileRecord | undefined => t
 
 /** The file, if the task's conversation has it, or that of a caller. */
 export function fileFor(tx: StateReader, task: TaskRecord, id: string): FileRecord | undefined {
-  return withCallers(tx, task).some(({ conversation }) => tx.get(keys.heldFile(conversation, id)) !== undefined)
-    ? fileOf(tx, id)
-    : undefined;
+  return withCallers(tx, task).some(({ conversation }) => hasFile(tx, conversation, id)) ? fileOf(tx, id) : undefined;
+}
+
+/** A branch of a chat also has the files of those that it comes from. */
+function hasFile(tx: StateReader, conversation: string, id: string): boolean {
+  const holds = (one: string): boolean => tx.get(keys.heldFile(one, id)) !== undefined;
+  return holds(conversation) || (tx.conversation(conversation)?.sources ?? []).some(([source]) => holds(source));
 }
 
 export const storedBytesOf = (tx: StateReader, space: string): number =>

@@ -5,14 +5,16 @@
  *   conversation of a called task follows when the call's record goes (removal.ts).
  * - F2: Meanwhile, the conversation takes no new task, which would keep its transcript.
  * - F3: A task that has not ended refuses the request. The command looks only at the newest records. The API has looked at all of them before.
+ * - F4: The branches of a stored chat share their events, so they go together.
  */
 import { CHECK_STEP, type CommandResult, type ForgetConversation, type OpenTask } from "@triad/protocol";
 import { type Application, ok, refused } from "./application.ts";
 import { membersOf } from "./assignment.ts";
+import { chatOf, dropChat, taskAt, withBranches } from "./chat-store.ts";
 import { listEnd, unlistEnd } from "./ended-tasks.ts";
 import { keys } from "./keys.ts";
 import type { Budget, ForgetRecord, RemovalRecord } from "./long-task-records.ts";
-import type { ConversationTaskRecord, TaskRecord } from "./records.ts";
+import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "./records.ts";
 import { forgetReplaced } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
 import { forgetTraces, hasTraces } from "./user-memory.ts";
@@ -23,9 +25,6 @@ const TRACES_AT_ONCE = 32;
 
 export const removalOf = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
-
-const taskAt = (tx: StateReader, conversation: string, place: number): TaskRecord | undefined =>
-  tx.task((tx.get(keys.conversationTask(conversation, place)) as ConversationTaskRecord | undefined)?.task ?? "");
 
 export function forgetConversation(app: Application, { conversation: id }: ForgetConversation): CommandResult {
   const { tx } = app;
@@ -49,7 +48,7 @@ export function forgetConversation(app: Application, { conversation: id }: Forge
 
 /** Goes through the tasks of a conversation and their calls, the newest first. Yields for each task and step: a refusal if it has not ended. */
 export function* refusalsAround(tx: StateReader, first: string): Generator<CommandResult | undefined> {
-  const conversations = new Set([first]);
+  const conversations = new Set(withBranches(tx, first));
   // A set may grow while it is iterated. Added conversations are visited too.
   for (const conversation of conversations) {
     let { opened: place = 0, tasks = 0 } = tx.conversation(conversation) ?? {};
@@ -94,6 +93,7 @@ export function forgetSome(app: Application, budget: Budget): void {
 function forgetIn(app: Application, id: string, begun: ForgetRecord | undefined, budget: Budget): void {
   const { tx } = app;
   const conversation = tx.conversation(id);
+  forgetBranches(app, conversation);
   let { left, tasks } = begun ?? { left: conversation?.opened ?? 0, tasks: conversation?.tasks ?? 0 };
   for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
     const task = taskAt(tx, id, left);
@@ -115,6 +115,17 @@ function forgetIn(app: Application, id: string, begun: ForgetRecord | undefined,
   }
   if (!isDone) tx.put(keys.forget(id), { left, tasks });
   else if (tx.get(keys.forget(id)) !== undefined) tx.remove(keys.forget(id));
+}
+
+/** Follows F4. */
+function forgetBranches(app: Application, conversation: ConversationRecord | undefined): void {
+  const chat = chatOf(app.tx, conversation);
+  if (chat === undefined) return;
+  dropChat(app, chat);
+  for (const branch of chat.branches) {
+    const { opened: left = 0, tasks = 0 } = app.tx.conversation(branch.conversation) ?? {};
+    app.tx.put(keys.forget(branch.conversation), { left, tasks });
+  }
 }
 
 /** Follows F2, and M3 of removal.ts. */

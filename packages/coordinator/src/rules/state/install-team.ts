@@ -50,6 +50,7 @@ export function install(app: Application, manifest: TeamManifest, digest: string
     ...(added.length === 0 ? {} : { extras: added }),
     ...(entry === undefined ? {} : { entry }),
     ...(manifest.userRetentionMs === undefined ? {} : { userRetentionMs: manifest.userRetentionMs }),
+    ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
   endWhatIsGone(

@@ -180,6 +180,12 @@ export const keys = {
   /** A task whose notes have a replaced fact of this person or conversation. */
   holder: (source: string, task: string): string => `holder/${source}/${task}`,
   holders: (source: string): string => `holder/${source}/`,
+  chat: (key: string): string => `chat/${key}`,
+  /** The chats of a person, by their last use. */
+  listedChats: (list: string, archived: boolean): string => `chats/${list}/${archived ? "archived" : "shown"}/`,
+  listedChat: (chat: { list: string; archived: boolean; updatedAt: number; key: string }): string =>
+    `${keys.listedChats(chat.list, chat.archived)}${padded(chat.updatedAt)}.${chat.key}`,
+  chatMessage: (task: string): string => `chatmsg/${task}`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
   /** The instructions or the tools of requests, and how many effects refer to them. */

@@ -32,6 +32,8 @@ export interface RemovalRecord {
   readonly conversation?: ConversationRemains;
   /** Somebody has asked for it. */
   readonly isForgotten: boolean;
+  /** A stored chat has kept it, and the tasks that it called. */
+  readonly isOfChat?: true;
 }
 
 /** A conversation that is deleted on request. Its tasks up to the place `left` are not due yet. */

@@ -8,6 +8,8 @@
 import { type Body, CHECK_STEP, spaceOf } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { membersOf, voidOthers } from "./assignment.ts";
+import { EXPIRED, expireFirst, expireTask } from "./chat-retention.ts";
+import { chatMessageOf } from "./chat-store.ts";
 import { unlistEnd } from "./ended-tasks.ts";
 import { releaseFiles } from "./files.ts";
 import { forgetCalled } from "./forget.ts";
@@ -20,7 +22,6 @@ import { noteWriter, unlistConversation } from "./owners.ts";
 import { personOf } from "./person.ts";
 import type { PartialRecord, StepRecord, TaskRecord } from "./records.ts";
 import { unlistHolder } from "./replaced-facts.ts";
-import type { OutcomeRecord } from "./score-records.ts";
 import { removeIndex } from "./step-index.ts";
 import { removeSteps, stepsBeforePage } from "./step-pages.ts";
 import { countTask } from "./task-counts.ts";
@@ -56,7 +57,7 @@ export function removeStepsFrom(app: Application, { id, steps }: Pick<TaskRecord
 }
 
 /** Removes the tasks that compute these scores, also those that still run. */
-export function removeScorings(app: Application, { scores }: OutcomeRecord): void {
+export function removeScorings(app: Application, scores: readonly { readonly task?: string | undefined }[]): void {
   for (const { task: id } of scores) {
     const task = id === undefined ? undefined : app.tx.task(id);
     if (task === undefined) continue;
@@ -76,7 +77,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   const { id, steps, events } = task;
   const outcome = tx.outcome(id);
   if (outcome !== undefined) {
-    removeScorings(app, outcome);
+    removeScorings(app, outcome.scores);
     tx.remove(keys.outcome(id));
   }
   tx.remove(keys.task(id));
@@ -94,11 +95,18 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   const journals = Math.max(steps, task.stepsMax ?? 0) + 1;
   const notes = { person: personOf(spaceOf(id), task.user ?? ""), notes: task.known?.count ?? 0 };
   if (notes.notes > 0) unlistHolder(app, id, notes.person);
+  const isInChat = tx.conversation(task.conversation)?.chat !== undefined;
   const conversation = leaveConversation(app, task);
+  if (isInChat) {
+    removeScorings(app, [{ task: chatMessageOf(tx, id).titling }]);
+    tx.remove(keys.chatMessage(id));
+    if (task.endedAt !== 0) expireFirst(app, task.conversation);
+  }
   return {
     task: { id, members: membersOf(task), steps, journals, events, ...notes },
     ...(conversation === undefined ? {} : { conversation }),
     isForgotten: task.endedAt === 0,
+    ...(isInChat || task.endedAt === EXPIRED ? { isOfChat: true } : {}),
   };
 }
 
@@ -145,13 +153,16 @@ function countDown(from: number, budget: Budget, remove: (last: number) => numbe
   return left;
 }
 
-function removeOfTask(app: Application, { task, isForgotten }: RemovalRecord, budget: Budget): TaskRemains {
+function removeOfTask(app: Application, { task, isForgotten, isOfChat }: RemovalRecord, budget: Budget): TaskRemains {
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
     for (let member = 0; member < task.members; member++) {
       const effects = (step === 1 ? [step, CHECK_STEP] : [step]).flatMap((n) => removeJournal(app, { task: id, step: n, member }));
       budget.records -= effects.length;
-      for (const { call } of effects) if (isForgotten && call !== undefined) forgetCalled(app, call, budget);
+      for (const call of effects.flatMap((effect) => effect.call ?? [])) {
+        if (isForgotten) forgetCalled(app, call, budget);
+        else if (isOfChat === true) expireTask(app, call);
+      }
     }
     removeIndex(app.tx, id, step);
     return step - 1;

@@ -6,7 +6,8 @@
 
 import { type CommandResult, limits } from "@triad/protocol";
 import { type Application, ok } from "./application.ts";
-import { listEnd } from "./ended-tasks.ts";
+import { expireChat, isKeptByChat } from "./chat-retention.ts";
+import { listEnd, unlistEnd } from "./ended-tasks.ts";
 import { sweepExpiries } from "./expiries.ts";
 import { expireFile, expireUpload } from "./files.ts";
 import { forgetSome, removalOf } from "./forget.ts";
@@ -74,7 +75,13 @@ export function removeDue(app: Application, most: number): void {
   if (app.rehearsal) return;
   removeTasks(app, most - removedKeys, { records: most * limits.RECORDS_PER_DUE });
   if (!isPaused(app.tx.meta(), app.at))
-    sweepExpiries(app, most, { upload: expireUpload, file: expireFile, user: expireUser, record: ({ tx }, key) => tx.remove(key) });
+    sweepExpiries(app, most, {
+      upload: expireUpload,
+      file: expireFile,
+      user: expireUser,
+      chat: expireChat,
+      record: ({ tx }, key) => tx.remove(key),
+    });
 }
 
 function removeKeys({ tx, at }: Application, most: number): number {
@@ -116,7 +123,8 @@ function removeTasks(app: Application, most: number, budget: Budget): void {
     tx.remove(keys.due("task", due.at, due.id));
     budget.records -= TASK_RECORDS;
     const task = tx.task(due.id);
-    left = task && removeSome(app, beginRemoval(app, task), budget);
+    if (task !== undefined && isKeptByChat(tx, task)) unlistEnd(app, task.id, due.at);
+    else left = task && removeSome(app, beginRemoval(app, task), budget);
     if (left !== undefined || budget.records <= 0) break;
   }
   if (left !== undefined) tx.put(keys.removal, left);

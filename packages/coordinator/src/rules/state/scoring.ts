@@ -5,8 +5,9 @@
  * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a conversation of its own, so nothing waits for it.
  * - S2: It is in no list, count or limit of tasks, and has no events. It is removed together with the scored task.
  */
-import { hasShare, idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, spaceOf, utf8Bytes } from "@triad/protocol";
+import { hasShare, idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, spaceOf, TITLE_TASK, utf8Bytes } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { beginTitle, noteTitle } from "./chat-titles.ts";
 import { hasFailed, putOutcome } from "./count-scores.ts";
 import type { TaskRecord } from "./records.ts";
 import { removeScorings } from "./removal.ts";
@@ -23,9 +24,11 @@ export function afterEnd(app: Application, id: string, sees: number): void {
   const task = tx.task(id);
   if (task?.phase !== "ended" || task.parent !== undefined) return;
   if (task.scores !== undefined) {
-    noteScore(app, task, task.scores);
+    if (task.scores.name === TITLE_TASK) noteTitle(app, task, task.scores.task);
+    else noteScore(app, task, task.scores);
     return;
   }
+  beginTitle(app, task, () => (hasRoom(app, task) ? beginScore(app, task, TITLE_TASK, sees).task : undefined));
   // All tasks of a conversation are scored or none, and a smaller share is a part of a larger one.
   const declared = task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
   const due = declared.filter(({ share }) => placeOf(`score ${task.conversation}`) < share);
@@ -34,9 +37,12 @@ export function afterEnd(app: Application, id: string, sees: number): void {
   putOutcome(app, task, { ...(outcome ?? NO_OUTCOME), scores: due.map(({ name }) => beginScore(app, task, name, sees)) });
 }
 
+const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
+  hasShare(shareOf(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
+
 function beginScore(app: Application, scored: TaskRecord, name: string, sees: number): ScoreResult {
-  const own = shareOf(app.tx, spaceOf(scored.id)).scorings;
-  if (!hasShare(own, app.tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX)) {
+  if (!hasRoom(app, scored)) {
+    const own = shareOf(app.tx, spaceOf(scored.id)).scorings;
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
     return { name, score: null, error: `skipped, because ${own} scores were waiting` };
   }
@@ -63,6 +69,6 @@ function noteScore(app: Application, { id, quality, output, error, status }: Tas
 export function unscore(app: Application, task: TaskRecord): void {
   const outcome = app.rehearsal ? undefined : app.tx.outcome(task.id);
   if (outcome === undefined) return;
-  removeScorings(app, outcome);
+  removeScorings(app, outcome.scores);
   putOutcome(app, task, { ...outcome, scores: [] });
 }

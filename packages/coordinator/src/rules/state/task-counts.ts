@@ -1,6 +1,7 @@
 /** How many tasks there are, in the cluster and in each space. */
 import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import type { Application } from "./application.ts";
+import { countInChat } from "./chats.ts";
 import { keys } from "./keys.ts";
 import type { TaskRecord } from "./records.ts";
 import { addToShare } from "./shares.ts";
@@ -25,6 +26,7 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
   });
   addToShare(tx, spaceOf(task.id), { open: change, bytes });
   countInSpace(app, task, change);
+  countInChat(app, task, change);
 }
 
 const isEnd = (status: TaskStatus): status is EndStatus => (END_STATUSES as readonly string[]).includes(status);

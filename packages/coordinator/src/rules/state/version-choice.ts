@@ -80,7 +80,7 @@ export function versionFor(tx: StateReader, task: TaskRecord): string | undefine
 }
 
 /** What a version declares for the whole team. The current version tells for one that is no longer known. */
-export function settingsOf(tx: StateReader, version: string | undefined): Pick<TeamRecord, "entry" | "userRetentionMs"> {
+export function settingsOf(tx: StateReader, version: string | undefined): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats"> {
   const team = tx.team() ?? {};
   const other = version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);
   if (other === undefined) return team;

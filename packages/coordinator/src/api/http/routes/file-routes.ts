@@ -1,10 +1,11 @@
 /** /v1/files: uploads and downloads. Both are streams, so a file is never in memory as a whole. */
 import { Readable } from "node:stream";
 import { isFileId, isSpace, limits, TriadError } from "@triad/protocol";
-import type { FastifyInstance, FastifyRequest } from "fastify";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { type FileKeeper, fileTooLarge } from "../../../log/files/file-keeper.ts";
+import type { FileRecord } from "../../../rules/state/file-records.ts";
 import type { ReadApi } from "../../reads/reads.ts";
 import { spaceFor } from "../access-check.ts";
 import { errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
@@ -27,6 +28,10 @@ const DOWNLOAD = {
   "content-security-policy": "default-src 'none'; sandbox",
   "cache-control": "private, no-store",
 } as const;
+
+export function sendFile(reply: FastifyReply, { type, bytes }: FileRecord, pieces: AsyncIterable<Uint8Array>): FastifyReply {
+  return reply.headers({ ...DOWNLOAD, "content-type": type, "content-length": bytes }).send(Readable.from(pieces, { objectMode: false }));
+}
 
 function needed(files: FileApi | undefined): FileApi {
   if (files === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server keeps no files.");
@@ -100,8 +105,7 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
     handler: async ({ params: { id }, caller }, reply) => {
       const file = isFileId(id) ? (await reads.current()).file(id, caller) : undefined;
       if (file === undefined) throw new TriadError("TRIAD_FILE_NOT_FOUND");
-      const bytes = Readable.from(await needed(files).read(file), { objectMode: false });
-      return reply.headers({ ...DOWNLOAD, "content-type": file.type, "content-length": file.bytes }).send(bytes as never);
+      return sendFile(reply, file, await needed(files).read(file)) as never;
     },
   });
 }

@@ -27,12 +27,12 @@ export interface ProtocolAdapter {
   readonly sendError: (error: unknown, request: FastifyRequest, reply: FastifyReply) => void;
 }
 
-type AdapterName = "ai-sdk" | "openai" | "mcp" | "a2a" | "tasks";
+type AdapterName = "ai-sdk" | "chats" | "openai" | "mcp" | "a2a" | "tasks";
 export type OpenAdapter = (name: AdapterName) => Promise<ProtocolAdapter>;
 
 interface AdapterRoute {
   readonly adapter: AdapterName;
-  readonly method: "GET" | "POST";
+  readonly method: "GET" | "POST" | "PATCH" | "DELETE";
   readonly url: string;
   readonly operationId: string;
   readonly summary: string;
@@ -75,6 +75,31 @@ const ROUTES: readonly AdapterRoute[] = [
     ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat/:chat/stop", operationId: "stopChat", right: "submit" },
     forUsers: true,
     summary: "Cancel the task of a chat.",
+  },
+  {
+    ...{ adapter: "chats", method: "GET", url: "/v1/chat", operationId: "listChats", right: "read" },
+    forUsers: true,
+    summary: "A page of a user's stored chats, the newest first.",
+  },
+  {
+    ...{ adapter: "chats", method: "GET", url: "/v1/chat/:chat", operationId: "getChat", right: "read" },
+    forUsers: true,
+    summary: "A stored chat with its messages, as `useChat` takes them.",
+  },
+  {
+    ...{ adapter: "chats", method: "PATCH", url: "/v1/chat/:chat", operationId: "changeChat", right: "submit" },
+    forUsers: true,
+    summary: "Set `title`, `archived`, `metadata` or `head` of a stored chat.",
+  },
+  {
+    ...{ adapter: "chats", method: "DELETE", url: "/v1/chat/:chat", operationId: "removeChat", right: "submit" },
+    forUsers: true,
+    summary: "Remove a stored chat with all its branches and files. Cancels what runs.",
+  },
+  {
+    ...{ adapter: "chats", method: "GET", url: "/v1/chat/:chat/files/:file", operationId: "getChatFile", right: "read" },
+    forUsers: true,
+    summary: "The bytes of a file of a stored chat.",
   },
   {
     ...{ adapter: "mcp", method: "POST", url: "/mcp", operationId: "callMcp", right: "submit" },

@@ -1,0 +1,136 @@
+/** The messages of a stored chat, as its page saw them. The code that streams them makes their chunks, and the AI SDK joins these as `useChat` does. */
+import { type ChatReply, type Part, TriadError } from "@triad/protocol";
+import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
+import { nextIteration } from "../../api/views/pace.ts";
+import type { ChatRecord } from "../../rules/state/chat-records.ts";
+import { chatMessageOf } from "../../rules/state/chat-store.ts";
+import { waitsForPeople } from "../../rules/state/conversation-order.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import { NO_USAGE } from "../../rules/state/usage.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { noticeParts } from "../chats/chat-parts.ts";
+import { partsSoFar } from "../parts/task-parts.ts";
+import { earlierMessages, messageFrom, userMessageId, userMessageOf } from "./message-form.ts";
+import { answerId, messageChunks, type PageMessage, withAddress } from "./page-message.ts";
+import { pageMessageOf, type StoredChat } from "./stored-chat.ts";
+
+export interface MessagePage {
+  /** The oldest first. */
+  readonly messages: readonly UIMessage[];
+  /** For each message of the user that has other versions: the `head` that shows each, and which one is shown. */
+  readonly versions: readonly { readonly message: string; readonly heads: readonly string[]; readonly shown: number }[];
+  /** As `before`, it gets the earlier messages. */
+  readonly next?: string;
+  /** The last answer is still being written. */
+  readonly running: boolean;
+  /** Why the last answer has failed. */
+  readonly error?: string;
+}
+
+export interface PageQuery {
+  readonly before?: string | undefined;
+  /** Of tasks. Each has a message of the user and an answer. */
+  readonly limit: number;
+  /** Where the page gets the chat's files. */
+  readonly files: string;
+}
+
+/** A page ends early once its messages have this much JSON. */
+const LENGTH_MAX = 4 * 1024 * 1024;
+
+/** @throws TriadError */
+export async function messagesOf(ports: AdapterPorts, chat: StoredChat, record: ChatRecord, query: PageQuery): Promise<MessagePage> {
+  const head = chat.head();
+  const running = head !== undefined && head.phase !== "ended" && !(head.status === "waiting" && waitsForPeople(ports.state, head));
+  const messages: UIMessage[] = [];
+  const versions: MessagePage["versions"][number][] = [];
+  const more: { next?: string; error?: string } = {};
+  let [tasks, length] = [0, 0];
+  for (const task of chat.path(query.before === undefined ? head : taskBefore(chat, query.before))) {
+    if (!chat.shows(task)) continue;
+    const { messages: own, error } = await exchangeOf(ports, task, query.files);
+    const isFirst = chat.parentOf(task) === undefined;
+    messages.unshift(...(isFirst ? historyOf(ports, task) : []), ...own);
+    if (task.id === head?.id && error !== undefined) more.error = error;
+    const leaves = chat.versionsOf(task, record);
+    const heads = leaves.map(({ id }) => answerId({ task: id, mark: "" }));
+    const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
+    if (heads.length > 0) versions.unshift({ message: userMessageId(ports.state, task.id), heads, shown });
+    length += JSON.stringify(own).length;
+    if (!isFirst && (++tasks === query.limit || length > LENGTH_MAX)) {
+      more.next = answerId({ task: task.id, mark: "" });
+      break;
+    }
+    await nextIteration();
+  }
+  return { messages, versions, running, ...more };
+}
+
+function taskBefore(chat: StoredChat, message: string): TaskRecord | undefined {
+  const found = chat.find(message);
+  if (found === undefined) throw new TriadError("TRIAD_BAD_REQUEST", "`before` is no message of this chat.");
+  return chat.parentOf(found.task);
+}
+
+function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly UIMessage[] {
+  const spoken = earlierMessages(state, task).filter(({ by }) => by === "user" || by === "assistant");
+  return spoken.map(({ id, by, text }) => ({ id, role: by as UIMessage["role"], parts: [{ type: "text", text }] }));
+}
+
+/** The user's message and the answer. Each typed answer to a question adds two more. */
+async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
+  const { notice, replies = [] } = chatMessageOf(ports.state, id);
+  const parts = [...noticeParts(notice), ...(await listed(partsSoFar(id, ports)))];
+  const addressed = (message: UIMessage): UIMessage => ({ ...message, parts: message.parts.map((part) => withAddress(part, files)) });
+  const messages: UIMessage[] = [];
+  let error: string | undefined;
+  for (const [n, reply] of [undefined, ...replies].entries()) {
+    messages.push(addressed(reply === undefined ? userMessageOf(ports.state, id) : messageFrom(reply.message, reply.form, reply.text)));
+    const own = partsUntil(parts, replies[n]);
+    const answer = await joined(messageChunks(own, { ...askedAgain(pageMessageOf(ports, id, reply), own), files }));
+    messages.push(...answer.messages);
+    error = answer.error;
+  }
+  return { messages, error };
+}
+
+/** What the page had when the person typed this. */
+function partsUntil(parts: readonly Part[], next: ChatReply | undefined): readonly Part[] {
+  if (next === undefined) return parts;
+  const end = parts.findIndex(
+    ({ type, ...part }) => type === "waits" || type === "end" || (type === "answer" && "id" in part && part.id === next.question),
+  );
+  return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
+}
+
+/** If a typed answer has not reached its question, the message after it has the question again. */
+function askedAgain(message: PageMessage, parts: readonly Part[]): PageMessage {
+  const isOpen = message.answered !== undefined && !parts.some((part) => part.type === "answer" && part.id === message.answered);
+  return isOpen ? { ...message, complaint: message.complaint ?? "" } : message;
+}
+
+async function listed<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+interface Joined {
+  readonly messages: readonly UIMessage[];
+  readonly error: string | undefined;
+}
+
+async function joined(chunks: AsyncIterable<UIMessageChunk>): Promise<Joined> {
+  const all = await listed(chunks);
+  let messages: readonly UIMessage[] = [];
+  const stream = createUIMessageStream({
+    execute: ({ writer }) => {
+      for (const chunk of all) writer.write(chunk);
+    },
+    onEnd: (end) => {
+      messages = all.length === 0 ? [] : end.messages;
+    },
+  });
+  await stream.pipeTo(new WritableStream());
+  return { messages, error: all.find((chunk) => chunk.type === "error")?.errorText };
+}

@@ -1,0 +1,151 @@
+/** Finds a stored chat by its id and its person, and the messages in its tree (rules/state/chats.ts). */
+import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
+import type { Caller } from "../../api/access/guard.ts";
+import { reaches } from "../../api/access/owners.ts";
+import type { ChatRecord } from "../../rules/state/chat-records.ts";
+import { chatAt, chatMessageOf, chatOfTask, taskAt } from "../../rules/state/chat-store.ts";
+import type { TaskRecord } from "../../rules/state/records.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { ownerOf } from "../chats/chat-request.ts";
+import { earlierMessages, userMessageId } from "./message-form.ts";
+import { answerId, markFrom, type PageMessage, taskOfAnswer } from "./page-message.ts";
+
+type Ports = Pick<AdapterPorts, "state" | "sha256">;
+
+/** So many tasks are searched for an open question. */
+const LATEST = 64;
+
+export interface FoundMessage {
+  readonly task: TaskRecord;
+  /** The message is this typed answer, or the agent's message after it. */
+  readonly reply?: ChatReply;
+  /** The message came as history with the task. This is its place there. */
+  readonly earlier?: number;
+}
+
+/** The digest of the person whose list it is. Staff who have signed in and name another user don't get that person's chats. */
+export function listOf({ sha256 }: Ports, caller: Caller, user: string | undefined = caller.name): string {
+  const owner = user !== undefined && user === caller.name ? [caller.space] : ownerOf(caller);
+  return sha256(encodeCanonical(["chats", owner, user?.toWellFormed() ?? ""]));
+}
+
+/** The agent's message after a typed answer, or its first one. */
+export function pageMessageOf({ sha256 }: Ports, task: string, reply: ChatReply | undefined): PageMessage {
+  if (reply === undefined) return { task, mark: "" };
+  return { task, mark: markFrom(sha256(encodeCanonical([task, reply.message]))), answered: reply.question, complaint: reply.complaint };
+}
+
+export class StoredChat {
+  readonly id: string;
+  readonly key: string;
+  readonly user: string | undefined;
+  private readonly list: string;
+  private readonly ports: Ports;
+  private readonly caller: Caller;
+
+  constructor(ports: Ports, caller: Caller, user: string | undefined, id: string) {
+    this.ports = ports;
+    this.caller = caller;
+    this.id = id;
+    this.user = user;
+    this.list = listOf(ports, caller, user);
+    this.key = ports.sha256(encodeCanonical([this.list, id.toWellFormed()]));
+  }
+
+  record(): ChatRecord | undefined {
+    return chatAt(this.ports.state, this.key);
+  }
+
+  /** @throws TriadError TRIAD_CHAT_NOT_FOUND */
+  found(): ChatRecord {
+    const chat = this.record();
+    if (chat === undefined) throw new TriadError("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
+    return chat;
+  }
+
+  /** What makes its record, if this is its first message. */
+  names(text: string): Pick<ChatRecord, "key" | "list" | "id" | "title"> {
+    return { key: this.key, list: this.list, id: this.id, title: chatTitleOf(text) };
+  }
+
+  head(): TaskRecord | undefined {
+    const head = this.record()?.head;
+    return head === undefined ? undefined : this.ports.state.task(head);
+  }
+
+  /** Undefined if it is a task of another chat. */
+  task(id: string): TaskRecord | undefined {
+    const task = this.ports.state.task(id);
+    return chatOfTask(this.ports.state, task)?.key === this.key ? task : undefined;
+  }
+
+  parentOf({ conversation, place }: TaskRecord): TaskRecord | undefined {
+    const { state } = this.ports;
+    const before = taskAt(state, conversation, place - 1);
+    if (before !== undefined) return before;
+    const after = this.record()?.branches.find((branch) => branch.conversation === conversation)?.after;
+    return after === undefined ? undefined : state.task(after);
+  }
+
+  /** From this task back to the chat's first one. */
+  *path(last: TaskRecord | undefined): Generator<TaskRecord> {
+    for (let task = last; task !== undefined; task = this.parentOf(task)) yield task;
+  }
+
+  /** The last tasks of the shown branch, the oldest first. */
+  latest(): readonly TaskRecord[] {
+    const found: TaskRecord[] = [];
+    for (const task of this.path(this.head())) if (found.unshift(task) === LATEST) break;
+    return found.filter((task) => this.shows(task));
+  }
+
+  /** Staff may have put another user's task into one of its conversations. */
+  shows(task: TaskRecord): boolean {
+    return reaches(this.caller, { task });
+  }
+
+  /** The tasks of all branches, the newest first. */
+  *tasks(): Generator<TaskRecord> {
+    const { state } = this.ports;
+    for (const { conversation } of this.record()?.branches.toReversed() ?? []) {
+      for (let task = this.leafOf(conversation); task !== undefined; task = taskAt(state, conversation, task.place - 1)) yield task;
+    }
+  }
+
+  /** The last task of each branch that has another message at the place of this task, and of the task's own. The oldest first. */
+  versionsOf(task: TaskRecord, { branches }: ChatRecord): readonly TaskRecord[] {
+    const parent = this.parentOf(task);
+    const goesOn = (conversation: string): boolean =>
+      conversation === parent?.conversation && taskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
+    const forks = branches.filter(({ conversation, after }) => after === parent?.id || goesOn(conversation));
+    return forks.length < 2 ? [] : forks.flatMap(({ conversation }) => this.leafOf(conversation) ?? []);
+  }
+
+  /** An edit may keep the id of a message. The one in the shown branch comes first. */
+  find(id: string): FoundMessage | undefined {
+    const answered = taskOfAnswer(id);
+    const named = answered === undefined ? undefined : this.task(answered);
+    for (const tasks of named === undefined ? [this.path(this.head()), this.tasks()] : [[named]]) {
+      for (const task of tasks) {
+        const found = this.findIn(task, id);
+        if (found !== undefined && this.shows(task)) return found;
+      }
+    }
+    return undefined;
+  }
+
+  private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
+    const { state } = this.ports;
+    const { replies = [] } = chatMessageOf(state, task.id);
+    if (id === userMessageId(state, task.id) || id === answerId({ task: task.id, mark: "" })) return { task };
+    const reply = replies.find((one) => id === one.message || id === answerId(pageMessageOf(this.ports, task.id, one)));
+    if (reply !== undefined) return { task, reply };
+    const earlier = task.place === 1 ? earlierMessages(state, task.id).findIndex((one) => one.id === id) : -1;
+    return earlier < 0 ? undefined : { task, earlier };
+  }
+
+  private leafOf(conversation: string): TaskRecord | undefined {
+    const { state } = this.ports;
+    return taskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);
+  }
+}

@@ -1,0 +1,52 @@
+/** Record types of stored chats. From level 4 on. */
+import type { ChatReply } from "@triad/protocol";
+
+export interface ChatBranch {
+  readonly conversation: string;
+  /** The task of another branch that its first task follows. Absent if it begins the chat. */
+  readonly after?: string;
+}
+
+/** A chat is a tree of tasks. Each edit begins a branch, which is a conversation. */
+export interface ChatRecord {
+  readonly key: string;
+  readonly list: string;
+  readonly id: string;
+  readonly user?: string;
+  readonly title: string;
+  /** Absent while the title has the first words. `pending`: a model writes one. */
+  readonly titledBy?: "pending" | "model" | "person";
+  readonly archived: boolean;
+  /** JSON. */
+  readonly metadata: string;
+  readonly createdAt: number;
+  /** When a task began or ended last. */
+  readonly updatedAt: number;
+  /** The number of the command that changed it last. */
+  readonly version: number;
+  /** The task that ends the shown branch. */
+  readonly head: string;
+  /** The oldest first. */
+  readonly branches: readonly ChatBranch[];
+  /** Its tasks that have not ended. */
+  readonly open: number;
+  readonly dueAt: number;
+}
+
+/** A chat in the list of its person. */
+export interface ListedChat {
+  readonly key: string;
+}
+
+/** What the page has shown of a task, beside the task's own parts. */
+export interface ChatMessageRecord {
+  /** Both are absent if the task did not come from the page of a stored chat. */
+  readonly message?: string;
+  readonly form?: string;
+  readonly notice?: string;
+  readonly replies?: readonly ChatReply[];
+  /** The task that writes the chat's title. */
+  readonly titling?: string;
+}
+
+export type ChatRecords = ChatRecord | ListedChat | ChatMessageRecord;

@@ -1,0 +1,221 @@
+/** Stored chats in the state: their branches, how long they stay, and how many records their pages read. */
+import { type Command, limits, type OpenTask, type StepFinished, type TeamManifest } from "@triad/protocol";
+import { describe, expect, it } from "vitest";
+import type { Caller } from "../../src/api/access/guard.ts";
+import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
+import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
+import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
+import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
+import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
+import { tooEarly } from "../../src/rules/released/older-levels.ts";
+import { factsOf } from "../../src/rules/state/facts.ts";
+import { fileFor } from "../../src/rules/state/files.ts";
+import type { StateRecord, TaskRecord } from "../../src/rules/state/records.ts";
+import { anythingDue } from "../../src/rules/state/retention.ts";
+import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
+
+const DAY_MS = 24 * 3_600_000;
+const KEY: Caller = { who: "web", space: "", can: ["submit", "read"] };
+
+class Chats extends MemoryState {
+  at = Date.UTC(2026, 0);
+  reads = 0;
+
+  constructor(chats?: TeamManifest["chats"]) {
+    super();
+    const team = manifest(chats === undefined ? {} : { chats });
+    this.apply([registerTeam(team), registerWorker("w1", "b1", team)], this.at);
+  }
+
+  override get(key: string): StateRecord | undefined {
+    this.reads++;
+    return super.get(key);
+  }
+
+  override list(prefix: string): ReadonlyMap<string, StateRecord> {
+    const found = super.list(prefix);
+    this.reads += found.size;
+    return found;
+  }
+
+  /** As on disk, it reads only what it returns. */
+  last(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
+    const found = new Map([...super.list(prefix)].reverse().slice(0, limit));
+    this.reads += found.size;
+    return found;
+  }
+
+  chat(id = "c"): StoredChat {
+    return new StoredChat({ state: this as never, sha256 }, KEY, "ada", id);
+  }
+
+  run(command: Command): string | undefined {
+    return this.one(command, ++this.at).code;
+  }
+
+  /** Opens a task after the head. */
+  begin(task: string, id = "c", more: Partial<OpenTask> = {}, place: object = {}): string | undefined {
+    const head = this.chat(id).head();
+    const own = { ...this.chat(id).names("hello"), message: `m-${task}`, form: '{"parts":[]}', ...(head && { head: head.id }), ...place };
+    const order = { user: "ada", conversation: head?.conversation ?? `of-${task}`, assign: [pick(this, task, 1, "alice", "w1")] };
+    return this.run(openTask(task, { ...order, sender: { digest: task, chat: task, place: own }, ...more }));
+  }
+
+  say(task: string, id = "c", facts: StepFinished["facts"] = {}): void {
+    this.begin(task, id);
+    this.run(finished(this, task, { facts }));
+  }
+
+  async branch(task: string, after: string): Promise<string | undefined> {
+    const refusal = this.begin(
+      task,
+      "c",
+      { conversation: `of-${task}` },
+      { after: await branchPoint(this, this.task(after) as TaskRecord) },
+    );
+    return refusal ?? this.run(finished(this, task));
+  }
+
+  /** The task calls an agent, and both end. */
+  call(task: string): void {
+    const step = { task, step: 1, member: 0, fence: fenceOf(this, task), n: 1 };
+    const call = { task: "called", conversation: "of-called", input: "x", to: "alice", facts: {} };
+    const assign = [pick(this, "called", 1, "alice", "w1")];
+    this.run({ type: "EffectIntended", ...step, name: "call", inputDigest: "x", onDoubt: "sameKey", call, assign });
+    for (const one of ["called", task]) this.run(finished(this, one));
+  }
+
+  pass(ms: number): void {
+    this.at += ms;
+    do this.run({ type: "Tick" });
+    while (anythingDue({ tx: this }, this.at));
+  }
+
+  left(): readonly string[] {
+    return [...this.records.keys()].filter((key) => /^(?:chat|chats|chatmsg|task|conv|event|fact|was|due|request|held|forget)\//.test(key));
+  }
+}
+
+const valuesOf = (state: Chats, conversation: string): object =>
+  Object.fromEntries(Object.entries(factsOf(state, conversation)).map(([name, { value }]) => [name, value]));
+
+describe("a branch", () => {
+  it("has the facts, the events and the files of its time, also as a branch of a branch", async () => {
+    const state = new Chats();
+    const file = { id: "f".repeat(64), name: "a.txt", type: "text/plain", bytes: 1 };
+    state.run({ type: "BeginUpload", object: "o", by: "c1", space: "" });
+    state.run({ type: "AddFile", object: "o", file });
+    state.begin("t1", "c", { files: [file] });
+    state.run(finished(state, "t1", { facts: { a: 1, b: 1 } }));
+    state.say("t2", "c", { a: 2, b: null, c: 2 });
+    await state.branch("u2", "t1");
+    state.say("u3", "c", { d: 3 });
+    await state.branch("v3", "u2");
+    expect(["of-t1", "of-u2", "of-v3"].map((id) => valuesOf(state, id))).toEqual([
+      { a: 2, c: 2 },
+      { a: 1, b: 1, d: 3 },
+      { a: 1, b: 1 },
+    ]);
+    const events = Array.from({ length: state.conversation("of-v3")?.events ?? 0 }, (_, n) => state.event("of-v3", n + 1));
+    expect([...new Set(events.map((event) => event?.task))]).toEqual(["t1", "u2", "v3"]);
+    expect(events.slice(1).map((event) => event?.prev)).toEqual(events.slice(0, -1).map((event) => event?.id));
+    expect(fileFor(state, state.task("v3") as TaskRecord, file.id)).toBeDefined();
+  });
+
+  it("is refused above the limit, and if the chat has gone on", async () => {
+    const state = new Chats();
+    state.say("t1");
+    state.say("t2");
+    expect(state.begin("late", "c", {}, { head: "t1" })).toBe("TRIAD_TASK_CONFLICT");
+    for (let n = 1; n < limits.CHAT_BRANCHES_MAX; n++) expect(await state.branch(`u${n}`, "t1")).toBeUndefined();
+    expect(await state.branch("more", "t1")).toBe("TRIAD_CHAT_LIMIT");
+  });
+
+  it("takes the whole chat along when it is deleted", async () => {
+    const state = new Chats();
+    state.say("t1");
+    state.begin("t2");
+    await state.branch("u2", "t1");
+    expect(state.run({ type: "ForgetConversation", conversation: "of-u2" })).toBe("TRIAD_CONVERSATION_BUSY");
+    state.call("t2");
+    state.run({ type: "ForgetConversation", conversation: "of-u2" });
+    state.pass(0);
+    expect(state.left()).toEqual([]);
+  });
+});
+
+describe("retention", () => {
+  it.each([
+    [undefined, 7],
+    [30, 30],
+    [2, 2],
+  ])("of %s days keeps a chat whole for %i days after its last answer, and then leaves nothing", async (own, days) => {
+    const state = new Chats(own === undefined ? undefined : { retentionMs: own * DAY_MS });
+    state.begin("t1");
+    state.call("t1");
+    state.say("t2", "c", { a: 1 });
+    for (const task of ["u2", "v2", "w2"]) {
+      state.pass((days - 1) * DAY_MS);
+      expect(await state.branch(task, "t1")).toBeUndefined();
+    }
+    state.pass(days * DAY_MS - 1_000);
+    expect(["t1", "called", "t2", "u2"].filter((task) => state.task(task) === undefined)).toEqual([]);
+    state.pass(2_000);
+    expect(state.left()).toEqual([]);
+  });
+
+  it("keeps a chat whose task has not ended", () => {
+    const state = new Chats({ retentionMs: DAY_MS });
+    state.begin("t1");
+    state.pass(100 * DAY_MS);
+    state.run(finished(state, "t1"));
+    state.pass(DAY_MS / 2);
+    expect(state.chat().record()).toMatchObject({ head: "t1", open: 0 });
+    state.pass(DAY_MS);
+    expect(state.left()).toEqual([]);
+  });
+
+  it("applies a longer time at once, and a shorter one only after a week", () => {
+    const state = new Chats();
+    const set = (retentionMs: number): unknown => state.run({ type: "SetConfig", retentionMs });
+    state.say("t1");
+    set(100 * DAY_MS);
+    state.pass(50 * DAY_MS);
+    set(1_000);
+    state.say("t2");
+    state.pass(6 * DAY_MS);
+    expect(state.task("t1")).toBeDefined();
+    state.pass(2 * DAY_MS);
+    expect(state.left()).toEqual([]);
+  });
+});
+
+it("a cluster of level 3 refuses a team with `chats`", () => {
+  const [own, plain] = [registerTeam(manifest({ chats: { title: true } })), registerTeam()];
+  expect([tooEarly(own, 3)?.code, tooEarly(own, 4), tooEarly(plain, 3)]).toEqual(["TRIAD_NOT_AVAILABLE", undefined, undefined]);
+});
+
+it("a page of the list and an opened chat read as many records with 10,000 chats as with 100", async () => {
+  const state = new Chats();
+  const nothing = (): (() => void) => () => undefined;
+  const ports = { state, sha256, reads: { current: async () => undefined }, onApplied: nothing, messenger: { onLiveEvents: nothing } };
+  const { operations } = chatsAdapter(ports as unknown as AdapterPorts);
+  const readBy = async (operation: string): Promise<readonly [object, number]> => {
+    const request = { caller: KEY, headers: { "triad-user": "ada" }, query: {}, params: { chat: "c7" } };
+    state.reads = 0;
+    const answer = await operations[operation]?.({ request, reply: { header: nothing } } as unknown as AdapterCall);
+    return [answer as object, state.reads];
+  };
+  for (let chat = 0; chat < 100; chat++) for (let n = 0; n < 10; n++) state.say(`t${chat}-${n}`, `c${chat}`);
+  const [[list, listed], [chat, opened]] = [await readBy("listChats"), await readBy("getChat")];
+  expect([list, chat]).toMatchObject([{ chats: { length: 50 } }, { messages: { length: 20 } }]);
+  // The other chats are copies under other keys. Any search through a kind of record would read them.
+  const first = state.chat("c0").key;
+  const own = [...state.records].filter(([key]) => key.includes("t0-") || key.includes(first));
+  for (let copy = 100; copy < 10_000; copy++) {
+    const key = sha256(Buffer.from(String(copy)));
+    for (const [name, record] of own) state.records.set(name.replace("t0-", `t${copy}-`).replace(first, key), record);
+  }
+  expect(await readBy("listChats")).toEqual([list, listed]);
+  expect(await readBy("getChat")).toEqual([chat, opened]);
+});
