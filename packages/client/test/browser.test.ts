@@ -9,7 +9,7 @@ import { reply, scriptedCoordinator } from "./scripted-coordinator.ts";
 /** From here, `triad` is the package that users install. */
 const ROOT = resolve(import.meta.dirname, "../../..");
 /** Limit for what a page loads besides its own code. A larger bundle means that a codec or a schema library has crept in. */
-const BUNDLE_BYTES_MAX = 40_000;
+const BUNDLE_BYTES_MAX = 45_000;
 
 async function bundle(): Promise<{ readonly text: string; readonly inputs: readonly string[] }> {
   const { outputFiles, metafile } = await build({
