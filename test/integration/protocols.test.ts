@@ -2,6 +2,7 @@
 import { describe } from "vitest";
 import { a2aSuite } from "./protocols/a2a.ts";
 import { a2aDetailsSuite, signInCardSuite } from "./protocols/a2a-details.ts";
+import { allPartsSuite } from "./protocols/all-parts.ts";
 import { chatPageSuite, openAiSuite, partsSuite } from "./protocols/chats.ts";
 import { House } from "./protocols/house.ts";
 import { internalAgentSuite } from "./protocols/internal-agent.ts";
@@ -39,3 +40,4 @@ describe("an internal agent", () => internalAgentSuite(house));
 describe("a call of an agent elsewhere", () => remoteCallSuite(house));
 describe("a team with instructions", () => roundsSuite(new House({ team: "rounds.ts" })));
 describe("a team with instructions whose answers are checked", () => checkedAnswersSuite(new House({ team: "checked-rounds.ts" })));
+describe("all that a model makes", () => allPartsSuite(new House({ team: "studio.ts" })));

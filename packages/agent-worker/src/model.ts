@@ -112,6 +112,8 @@ export interface Asked {
   readonly isBuilt?: true;
   /** Gets the text of the answer while it arrives. */
   readonly onText?: ((piece: string) => void) | undefined;
+  /** Gets the thoughts that come before the text, while they arrive. */
+  readonly onThought?: ((piece: string) => void) | undefined;
   /** Called with each piece of a stream that the model has written: text, a thought, or a part of a call. */
   readonly onPiece?: (() => void) | undefined;
 }

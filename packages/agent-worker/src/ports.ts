@@ -7,6 +7,7 @@ import type {
   CallPaid,
   Command,
   CommandResult,
+  Dispatch,
   DispatchItem,
   EffectDone,
   EffectIntended,
@@ -14,6 +15,7 @@ import type {
   FailureCause,
   FileView,
   LiveEvent,
+  McpSession,
   Message,
   ModelLimits,
   NextMove,
@@ -33,6 +35,9 @@ import type { Conversion, Converted } from "./files/conversion.ts";
 import type { Asked, Model, ModelAnswer } from "./model.ts";
 import type { Shell } from "./workspace/shell.ts";
 
+/** The texts that live events continue. */
+export type LiveChannel = "delta" | NonNullable<LiveEvent["beside"]>["of"];
+
 /** A connection to an MCP server. It opens on the first request. */
 export interface McpLink {
   /** The server's name without secrets. */
@@ -40,7 +45,39 @@ export interface McpLink {
   /** The server's list of tools, in a form that can be recorded. */
   definitions(): Promise<unknown>;
   tools(definitions: unknown): Readonly<Record<string, Tool>>;
+  /** What the list says beside the tools. */
+  news(definitions: unknown): ServerNews;
+  /** The step is over. */
   close(): Promise<void>;
+}
+
+export interface ServerNews {
+  readonly instructions?: string;
+  /** The conversation had a session that no longer exists. */
+  readonly isLost?: true;
+}
+
+/** What a server asks during a call, and what it gets back. */
+export interface Elicitation {
+  readonly message: string;
+  readonly requestedSchema?: unknown;
+}
+export type ElicitResult =
+  | { readonly action: "accept"; readonly content: Readonly<Record<string, unknown>> }
+  | { readonly action: "decline" | "cancel" };
+
+/** The step that uses a server. */
+export interface McpUser {
+  /** The same object for all steps of one cluster in this thread. */
+  readonly cluster: object;
+  readonly dispatch: Pick<Dispatch, "conversation" | "user" | "sessions">;
+  /** It tells its model of `isLost`. Otherwise the first call after a loss fails. */
+  readonly tellsOfLoss: boolean;
+  /** Records this with the outcome of the running call. */
+  note(session: McpSession): void;
+  /** Stays pending if the step must wait for the person. */
+  ask(question: Elicitation): Promise<ElicitResult>;
+  warn(message: string): void;
 }
 
 /** Functions that load the AI SDK. Only steps that use it call them. */
@@ -48,7 +85,7 @@ export interface SdkPorts {
   /** @throws TriadError TRIAD_MODEL_FAILED, TRIAD_REPLAY_MISS */
   ask(model: Model, asked: Asked, signal: AbortSignal): Promise<ModelAnswer>;
   /** @throws TriadError TRIAD_STEP_INVALID */
-  mcp(server: McpServer): Promise<McpLink>;
+  mcp(server: McpServer, user?: McpUser): Promise<McpLink>;
   a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
   convert(conversion: Conversion): Promise<Converted>;
   /** The simulated shell of a workspace. */
@@ -207,7 +244,7 @@ export interface ThreadEvents {
   started(fence: number): void;
   /** The thread lacks the state that the dispatch builds on. It has not begun the step and never will. */
   lacking(fence: number): void;
-  delta(fence: number, text: string): void;
+  delta(fence: number, text: string, event?: LiveChannel): void;
   modelCalled(call: ModelCall): void;
   ended(fence: number, outcome: StepOutcome): void;
   /** The thread died with these steps. `killed`: the step caused it. `lost`: another step did. `again`: the step had not begun. */

@@ -226,7 +226,7 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
       ready: (thread) => this.pool?.ready(thread),
       started: (fence) => this.pool?.started(fence),
       lacking: (fence) => this.pool?.lacking(fence),
-      delta: (fence, text) => this.pool?.delta(fence, text),
+      delta: (fence, text, event) => this.pool?.delta(fence, text, event),
       modelCalled: (call) => this.pool?.modelCalled(call),
       ended: (fence, outcome) => this.pool?.ended(fence, outcome),
       died: (thread, steps, reason) => this.pool?.died(thread, steps, reason),

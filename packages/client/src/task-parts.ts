@@ -1,5 +1,5 @@
 /** Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all parts again, and what the reader has is skipped. */
-import { BODY_BYTES_MAX, type Part, TriadError } from "@triad/protocol/words";
+import { type AnyPart, BODY_BYTES_MAX, type ReasoningPart, TriadError } from "@triad/protocol/words";
 import { backOffMs } from "./back-off.ts";
 import { EMPTY_STREAMS_MAX, type EventStreamOptions, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
 import { pause } from "./pause.ts";
@@ -11,17 +11,17 @@ const PART_LENGTH_MAX = 7 * BODY_BYTES_MAX;
 
 export async function* taskParts(
   requests: RequestSender,
-  taskPath: string,
+  path: string,
   { idleMs = IDLE_MS_DEFAULT, ...options }: Omit<EventStreamOptions, "lastEventId">,
-): AsyncGenerator<Part, void, undefined> {
+): AsyncGenerator<AnyPart, void, undefined> {
   const known = new KnownParts();
   let cause: unknown;
   for (let fruitless = 0; fruitless <= EMPTY_STREAMS_MAX; fruitless++) {
-    const { response, leave } = await requests.open(`${taskPath}/parts`, { headers: { accept: "text/event-stream" }, ...options });
+    const { response, leave } = await requests.open(path, { headers: { accept: "text/event-stream" }, ...options });
     const openedAt = performance.now();
     try {
       for await (const event of eventsOf(response, idleMs, new SseParser(PART_LENGTH_MAX))) {
-        for (const part of typeof event === "string" ? [] : known.news(JSON.parse(event.data) as Part)) {
+        for (const part of typeof event === "string" ? [] : known.news(JSON.parse(event.data) as AnyPart)) {
           fruitless = 0;
           yield part;
           if (part.type === "end") return;
@@ -45,25 +45,28 @@ class KnownParts {
   #text = "";
   /** How much of that text the current stream has sent. */
   #at = 0;
+  #thoughts = "";
   #waits = false;
   readonly #told = new Set<string>();
 
-  news(part: Part): readonly Part[] {
+  news(part: AnyPart): readonly AnyPart[] {
     if (part.type === "end") return [part];
     const news = part.type === "waits" ? (this.#waits ? [] : [part]) : [...this.#inStep(part)];
     if (news.length > 0) this.#waits = part.type === "waits";
     return news;
   }
 
-  *#inStep(part: Extract<Part, { readonly step: number }>): Generator<Part> {
+  *#inStep(part: Extract<AnyPart, { readonly step: number }>): Generator<AnyPart> {
     if (part.step > this.#step) {
       this.#step = part.step;
       this.#text = "";
+      this.#thoughts = "";
       this.#told.clear();
     }
     if (part.step < this.#step || this.#told.has("stepEnd")) return;
     if (part.type === "text") return yield* this.#say(part.text);
     if (part.type === "void") return yield* this.#cut(part.kept.length);
+    if (part.type === "reasoning") return yield* this.#think(part);
     if (part.type === "step") this.#at = 0;
     if (part.type === "stepEnd") yield* this.#cut(this.#at);
     const key = "id" in part ? `${part.type} ${part.id}` : part.type;
@@ -71,7 +74,7 @@ class KnownParts {
     this.#told.add(key);
   }
 
-  *#say(text: string): Generator<Part> {
+  *#say(text: string): Generator<AnyPart> {
     if (this.#at < this.#text.length && !text.startsWith(this.#text.slice(this.#at, this.#at + text.length))) yield* this.#cut(this.#at);
     const rest = text.slice(this.#text.length - this.#at);
     this.#at += text.length;
@@ -79,7 +82,15 @@ class KnownParts {
     if (rest !== "") yield { type: "text", step: this.#step, text: rest };
   }
 
-  *#cut(length: number): Generator<Part> {
+  *#think(part: ReasoningPart): Generator<AnyPart> {
+    const known = this.#thoughts;
+    const whole = known.slice(0, part.at) + part.text;
+    if (part.text !== "" && known.startsWith(whole)) return;
+    this.#thoughts = whole;
+    yield whole.startsWith(known) ? { ...part, at: known.length, text: whole.slice(known.length) } : part;
+  }
+
+  *#cut(length: number): Generator<AnyPart> {
     this.#at = length;
     if (length === this.#text.length) return;
     this.#text = this.#text.slice(0, length);

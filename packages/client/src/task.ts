@@ -1,4 +1,4 @@
-import type { Part } from "@triad/protocol/words";
+import type { AnyPart, Part } from "@triad/protocol/words";
 import { TaskFailedError } from "./errors.ts";
 import { type EventStreamOptions, taskEvents } from "./event-stream.ts";
 import { pathPart } from "./path-part.ts";
@@ -40,7 +40,12 @@ export class Task {
 
   /** All that the task shows, from its beginning to its end: steps, text, tool calls, questions and answers. If a coordinator fails, the next one continues. */
   parts(options: Omit<EventStreamOptions, "lastEventId"> = {}): AsyncGenerator<Part, void, undefined> {
-    return taskParts(this.#requests, this.#path(), options);
+    return taskParts(this.#requests, `${this.#path()}/parts`, options) as AsyncGenerator<Part, void, undefined>;
+  }
+
+  /** The same, and also thoughts, sources, data, the progress of tools and the steps of called agents. */
+  allParts(options: Omit<EventStreamOptions, "lastEventId"> = {}): AsyncGenerator<AnyPart, void, undefined> {
+    return taskParts(this.#requests, `${this.#path()}/parts?all=true`, options);
   }
 
   /** Waits until the task has ended, with whatever status. */

@@ -11,6 +11,8 @@ export const EFFECT_KINDS = [
   ...(["model", "embedding", "comparison", "tool", "effect", "question", "approval", "sleep", "agent"] as const),
   // A message to an agent elsewhere, the wait for its task, the list of an MCP server's tools, and a value that the step itself made.
   ...(["message", "poll", "listing", "note"] as const),
+  // The call of a tool that a chat page runs, and what `turn.show` has sent to it.
+  ...(["browser", "data"] as const),
 ] as const;
 export type KindName = (typeof EFFECT_KINDS)[number];
 
@@ -118,6 +120,8 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
   poll: { ...DEED, isOwn: true },
   listing: { ...DEED, isOwn: true },
   note: { ...DEED, work: "note" },
+  browser: { endedBy: "person", labels: RESULT, title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}, in the browser` },
+  data: { ...DEED, work: "note" },
 };
 
 const KINDS = Object.fromEntries(
@@ -185,7 +189,7 @@ export function approvedCall(
 
 /** The name of the tool, or that of any other effect. */
 export const calledName = (effect: KnownEffect): string =>
-  kindOf(effect) === "tool" ? effect.name.slice(TOOL_PREFIX.length) : effect.name;
+  kindOf(effect) === "tool" || kindOf(effect) === "browser" ? effect.name.slice(TOOL_PREFIX.length) : effect.name;
 
 /** Whether it ends when its time is up, and nobody is asked. */
 export function isSleep(effect: KnownEffect): boolean {

@@ -63,6 +63,7 @@ export const recordingSchema = z.object({
     to: optional(z.string()),
     requires: optional(requirementsSchema),
     budgetUsd: optional(z.number()),
+    hasPage: optional(z.literal(true)),
   }),
   /** Set if the message was checked before the first step, with this agent's model. The calls of the check have the step 0. */
   check: optional(z.object({ agent: z.string(), history: earlierMessagesSchema })),

@@ -1,17 +1,9 @@
 /** What chat windows and pages do beside sending a message: they offer tools, ask for titles, regenerate, and let people type or attach. */
 import { readFileSync, writeFileSync } from "node:fs";
-import {
-  AbstractChat,
-  type ChatState,
-  DefaultChatTransport,
-  isToolUIPart,
-  lastAssistantMessageIsCompleteWithApprovalResponses,
-  lastAssistantMessageIsCompleteWithToolCalls,
-  type UIMessage,
-} from "ai";
 import OpenAI from "openai";
 import { expect, it, vi } from "vitest";
 import type { House } from "./house.ts";
+import { Page } from "./page.ts";
 
 type Messages = OpenAI.ChatCompletionMessageParam[];
 
@@ -109,40 +101,6 @@ export function windowSuite(house: House): void {
     const { output_text: next } = await stream.finalResponse();
     expect(first.replace("Where to?", "") + next).toMatch(/^(Looking it up\. )?Packing\.\s*Off to Rome\.$/);
   });
-}
-
-/** What `useChat` has, without React. */
-class Page extends AbstractChat<UIMessage> {
-  constructor(house: House, id: string, model: string, key = house.keys.full) {
-    const state: ChatState<UIMessage> = {
-      ...{ status: "ready", error: undefined, messages: [], snapshot: (thing) => structuredClone(thing) },
-      pushMessage: (message) => void state.messages.push(message),
-      popMessage: () => void state.messages.pop(),
-      replaceMessage: (at, message) => void state.messages.splice(at, 1, message),
-    };
-    super({
-      ...{ id, state, transport: new DefaultChatTransport({ api: `${house.url}/v1/chat`, fetch: house.fetchWith(key), body: { model } }) },
-      sendAutomaticallyWhen: (chat) =>
-        lastAssistantMessageIsCompleteWithToolCalls(chat) || lastAssistantMessageIsCompleteWithApprovalResponses(chat),
-    });
-  }
-
-  get text(): string {
-    return this.lastMessage?.parts.map((part) => (part.type === "text" ? part.text : "")).join("") ?? "";
-  }
-
-  tool(message = -1) {
-    return this.messages.at(message)?.parts.findLast(isToolUIPart);
-  }
-
-  async type(text: string): Promise<string> {
-    await this.sendMessage({ text });
-    return this.error?.message ?? this.text;
-  }
-
-  shows(text: string): Promise<void> {
-    return vi.waitFor(() => expect([this.status, this.text]).toEqual(["ready", expect.stringContaining(text)]), 20_000);
-  }
 }
 
 export function typingSuite(house: House): void {

@@ -1,5 +1,5 @@
 /** Types of the authoring API for agents that have instructions, and for what a team says about its models and guardrails. define.ts checks them. */
-import type { AgentName, Json, ModelLimits } from "@triad/protocol";
+import type { AgentName, Json, ModelLimits, Show } from "@triad/protocol";
 import type { Price } from "./price.ts";
 import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
@@ -41,7 +41,7 @@ export interface Situation {
 /** The system message. A text stays in the provider's cache; a function leaves it whenever its result changes. */
 export type Instructions = string | ((situation: Situation) => string | Promise<string>);
 
-/** Tools by name. A tool without `execute` must be one that the model's provider runs, such as `openai.tools.webSearch()`. */
+/** Tools by name. A tool without `execute` runs in the chat page, unless it is a provider's own, such as `openai.tools.webSearch()`. */
 export type AgentTools = Readonly<Record<string, Tool | { readonly type: "provider" } | { readonly inputSchema?: unknown }>>;
 
 /** Checks the user's message, `turn.input`. Returns nothing to let it pass, or the text that the user gets instead of an answer. */
@@ -68,6 +68,8 @@ export interface InstructedFields {
   readonly tools?: AgentTools | ((turn: Turn) => AgentTools | Promise<AgentTools>);
   /** Agents that the model can use as tools. Each gets a task of its own, and its answer is the tool's result. */
   readonly calls?: readonly AgentName[];
+  /** What a page gets beside the text and the tool calls. Default: neither thoughts nor called agents. */
+  readonly show?: Show;
   /** Schema of the answer. The task's output is then JSON. */
   readonly output?: AnswerSchema<unknown>;
   /** How often models are asked in one task. In the last round, the model must answer. Default: the team's, else 100. */

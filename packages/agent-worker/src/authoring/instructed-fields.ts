@@ -24,7 +24,7 @@ export interface DeclaredModel {
 }
 
 interface LoopFields
-  extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax">>,
+  extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax" | "show">>,
     LoopHooks,
     Guardrails {
   /** The schemas of the hand-offs that have an input, by the next agent. */
@@ -84,6 +84,7 @@ export const AGENT_FIELDS: Schemas<AgentFields> = {
   handoffInputs: z.exactOptional(z.record(z.string(), aSchema)),
   output: z.exactOptional(aSchema),
   internal: z.exactOptional(z.boolean()),
+  show: z.exactOptional(z.strictObject({ reasoning: z.exactOptional(z.boolean()), calls: z.exactOptional(z.boolean()) })),
   prepareStep: z.exactOptional(aFunction<PrepareStep>()),
   stopWhen: z.exactOptional(
     z.union([aFunction<StopCondition>(), z.array(aFunction<StopCondition>())], "must be a function, or a list of them"),
@@ -234,7 +235,7 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
         problems.push(`, ${field}: "${to}" is too long for the name of a tool`);
     }
   }
-  for (const field of ["calls", "output", "roundsMax", "repeatsMax", "prepareStep", "stopWhen", "guardrails"] as const) {
+  for (const field of ["calls", "output", "roundsMax", "repeatsMax", "prepareStep", "stopWhen", "guardrails", "show"] as const) {
     if (agent[field] !== undefined && !isLoop) problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);
   }
   if (agent.handoffInputs !== undefined && !isLoop) problems.push(", handoffs: `inputSchema` needs `instructions` and no `step`");

@@ -14,6 +14,8 @@ import type { AgentName, FactsDelta, Json, OnDoubt, Requirements, TranscriptEven
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
+import type { McpServer } from "./mcp-server.ts";
+import type { ShowOptions } from "./show-options.ts";
 
 export type { Recalled };
 
@@ -67,11 +69,7 @@ export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageMode
 /** An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.onnx`. */
 export type AnyEmbeddingModel = string | EmbeddingModelV4 | EmbeddingModelV3 | EmbeddingModelV2<string>;
 
-/** An MCP server: its URL, or the command that starts it. The object forms add headers, arguments or environment variables. */
-export type McpServer =
-  | string
-  | { readonly url: string; readonly headers?: Readonly<Record<string, string>> }
-  | { readonly command: string; readonly args?: readonly string[]; readonly env?: Readonly<Record<string, string>>; readonly cwd?: string };
+export type { McpServer };
 
 /** A tool that the model may call. A tool made by `tool({…})` of the AI SDK can be used as it is. */
 export interface Tool {
@@ -381,11 +379,13 @@ export interface Turn extends TurnFiles {
   tools<T extends ToolGroup>(tools: T): T;
   /**
    * The tools of an MCP server, for `generate` or `tools`: `await turn.mcp("https://…/mcp")`, `await turn.mcp("npx some-server")`. The list of tools is
-   * recorded. Replays connect to the server only when a tool is called. The connection is closed when the step ends.
+   * recorded. Replays connect to the server only when a tool is called. Without `scope: "conversation"`, the session ends with the step.
    */
   mcp(server: McpServer): Promise<ServerTools>;
   /** Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum size of an output (16 MiB) is dropped. */
   emit(delta: string): void;
+  /** Sends a chat page the part `data-NAME`. It is stored with the step, and no model sees it. Tools may call this too. */
+  show(name: string, data: unknown, options?: ShowOptions): void;
 
   handoff(options: HandoffOptions): HandoffResult;
   finish(options?: ResultOptions): FinishResult;

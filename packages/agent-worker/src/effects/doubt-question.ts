@@ -24,7 +24,9 @@ export function doubtQuestion(name: string, input: string, others: readonly Reco
 
 /** Log message about recorded calls that the step's code did not reach this time: an edit may have removed them, or the data changed. */
 export function leftOutNote(records: readonly RecordedEffect[]): string | undefined {
-  const made = records.filter(({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)));
+  // A recorded tool does not run again, so it shows no data again.
+  const calls = records.filter(({ kind }) => kind !== "data");
+  const made = calls.filter(({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)));
   if (made.length === 0) return undefined;
   const listed = made.map((record) => `effect ${record.n}, "${record.name}", which ${endOf(record)}`).join("; ");
   return `the step did not reach calls that an earlier start made: ${listed}`;

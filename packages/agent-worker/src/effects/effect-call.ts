@@ -42,6 +42,8 @@ export interface EffectCall {
   /** If set, nothing is called: a person is asked. */
   readonly question?: string;
   readonly answer?: AnswerRules;
+  /** For a question of a tool: an earlier answer counts only if it was given to the same words. */
+  readonly isExact?: true;
   /** If set, nothing is called here: another agent gets this task. */
   readonly order?: Omit<CallOrder, "task" | "conversation">;
   /** Text of a question or a prompt. It may be reworded while a step waits. */

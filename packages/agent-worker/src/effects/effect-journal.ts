@@ -152,8 +152,8 @@ export class EffectJournal implements StepJournal {
   }
 
   /** Records a value that the step itself made, before any call that may depend on it. */
-  note<T>(name: string, make: () => T): T {
-    const call = { kind: "note", name, input: null, onDoubt: "sameKey" } as const;
+  note<T>(name: string, make: () => T, about: Pick<EffectCall, "kind" | "id"> = { kind: "note" }): T {
+    const call = { ...about, name, input: null, onDoubt: "sameKey" } as const;
     const input = readInput(call, this.ports.begin);
     const found = this.matcher.find(input.sought);
     if (typeof found !== "string") this.queue.made(found.n);

@@ -8,6 +8,8 @@ import {
   type EffectOutcome,
   idIn,
   limits,
+  MCP_SESSIONS_MAX,
+  type McpSession,
   mintId,
   spaceOf,
   type TriadError,
@@ -38,6 +40,8 @@ export class EffectLog {
   isBudgetSpent = false;
   /** Outcomes that are not yet acknowledged. */
   readonly unrecorded: Set<Promise<void>> = new Set();
+  /** They are recorded with the next outcome, by their keys. */
+  readonly sessions: Map<string, McpSession> = new Map();
   private readonly dispatch: Dispatch;
   private readonly recorder: EffectRecorder;
   private readonly room: JournalRoom;
@@ -90,9 +94,12 @@ export class EffectLog {
     const { task, step, member, fence } = this.dispatch;
     const { kept, bytes, isApart } = this.room.take(outcome);
     const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
-    const done = { task, step, member, fence, n, outcome: kept, serviceMs, ...more, ...(sent && { request: sent.request }) };
+    const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
+    this.sessions.clear();
+    const beside = { ...(sent && { request: sent.request }), ...(sessions.length > 0 && { sessions }) };
+    const done = { task, step, member, fence, n, outcome: kept, serviceMs, ...more, ...beside };
     const recorded = this.recorder
-      .record({ type: "EffectDone", ...done }, COMMAND_BYTES + bytes + (sent?.bytes ?? 0), isApart)
+      .record({ type: "EffectDone", ...done }, COMMAND_BYTES + bytes + (sent?.bytes ?? 0) + JSON.stringify(sessions).length, isApart)
       .then((result) => {
         if (result.outcome === "ok") sent?.stored();
         if (result.outcome === "refused") this.broken ??= refusalOf(result);

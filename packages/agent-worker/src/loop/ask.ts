@@ -85,16 +85,20 @@ async function orderOf(
   key: string,
   ports: RoundPorts,
 ): Promise<ModelOrder> {
+  const { definition, generation } = ports;
   const isSummary = plan.summaryUpTo !== undefined;
+  // The record says what was shown, so that a later version of the agent changes no earlier answer.
+  const show = isSummary || generation.holdsText ? undefined : definition.show;
   // Another request must not have the key of the refused one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
   return {
-    request: { ...request, messages: await withFileBytes(request.messages ?? [], ports.generation), idempotencyKey },
+    request: { ...request, messages: await withFileBytes(request.messages ?? [], generation), idempotencyKey },
     ...{ released, holdsNotes: true, ...(isAuthors ? {} : { isBuilt: true }) },
     stream: streams(ports) && !isSummary,
     isReduced: (plan.less?.events.length ?? 0) > 0,
     isLast: isSummary || plan.isLast === true,
-    recorded: { ...plan, ...about },
+    onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
+    recorded: { ...plan, ...about, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
     finish: (given) => withStoredFiles(isSummary ? given : withoutNotes(given), ports),
   };

@@ -72,20 +72,20 @@ function flagsOf({ dispatch, definition, history }: RoundGiven): Record<"isLast"
 
 /** Returns a function that builds the request for a model of the agent's list. */
 export async function prepare(given: RoundGiven): Promise<Prepare> {
-  const { dispatch, definition, instructions, tools, history, contextTokens } = given;
+  const { dispatch, definition, instructions, ofServers, tools, history, contextTokens } = given;
   const { output: schema } = definition;
   const systemOf = (text: string): string => (schema === undefined ? text : `${text}\n\n${askedFor(schema)}`);
   const all = await Promise.all(toolSpecs(tools).map(async (spec) => ({ spec, ...(await describe(spec)) })));
-  const fixed = tokensOfSystem(definition, systemOf(instructions)) + all.reduce((sum, { tokens }) => sum + tokens, 0);
+  const fixed = tokensOfSystem(definition, systemOf(instructions + ofServers)) + all.reduce((sum, { tokens }) => sum + tokens, 0);
   const roomIn = (tokens: number): number => Math.max(tokens - fixed, Math.floor(tokens * ROOM_SHARE_MIN));
   const flags = flagsOf(given);
   const isAskedAgain = flags.isAgain && !/[{[]/.test(textIn(history.entries.at(-1)?.messages ?? []));
 
-  const build = (messages: readonly object[], isSummary: boolean, changes: Changes, settings: object | undefined) => {
+  const build = (messages: readonly object[], isSummary: boolean, changes: Changes, settings: object | undefined, more = ofServers) => {
     const active = all.filter(({ spec }) => changes.activeTools?.includes(spec.name) !== false);
     const { toolChoice } = changes;
     const choice = isSummary || flags.isLast ? { toolsOver: true } : toolChoice === undefined ? {} : { toolChoice };
-    const system = systemOf(changes.instructions ?? instructions);
+    const system = systemOf((changes.instructions ?? instructions) + more);
     const options = { ...settings, ...changes.settings, ...(active.length === 0 ? {} : choice) };
     const asked = { system, messages: (changes.messages ?? messages) as Json[], ...options };
     const named = [{ ...asked, messages: asked.messages.map(digestOf) }, active.map(({ digest }) => digest)];
@@ -116,7 +116,7 @@ export async function prepare(given: RoundGiven): Promise<Prepare> {
       sent: { selection: JSON.stringify(selection), texts: known === undefined ? texts : [...texts, known] },
       tokens: () => fixed + tokensOf(request.messages),
       released: () =>
-        build(...releasedMessages(history, readerOf(dispatch, model, tools, roomIn(contextTokens))), own, definition.settings).request,
+        build(...releasedMessages(history, readerOf(dispatch, model, tools, roomIn(contextTokens))), own, definition.settings, "").request,
     };
   };
 }

@@ -20,6 +20,7 @@ import {
 } from "@triad/protocol";
 import { refusedMessage } from "../authoring/guardrails.ts";
 import { finishResult, handoffResult, withExtras } from "../authoring/results/step-result.ts";
+import { isOfPage } from "../authoring/tool-fields.ts";
 import type { StepResult, Tool } from "../authoring/turn.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { ToolCall, ToolRound } from "../model.ts";
@@ -37,6 +38,7 @@ import { ownRounds } from "./own-rounds.ts";
 import { learnedLimits, prepare } from "./prepare.ts";
 import { repeatsOf } from "./repeats.ts";
 import type { RoundPorts } from "./round-ports.ts";
+import { instructionsOf, lossOf } from "./server-notes.ts";
 
 /** The share of the context that the results of one round may fill. */
 const RESULTS_SHARE = 1 / 3;
@@ -47,16 +49,20 @@ export async function round(ports: RoundPorts): Promise<StepResult> {
   if (typeof verdict === "string") return refusedMessage(verdict);
   if (verdict !== undefined) return goOn(ports, [triadSays(ports, { type: "checked", text: verdict.text })], "summary");
   const idOf = (toolCallId: string): string => `${answer.callsId} ${answer.calls?.findIndex(({ id }) => id === toolCallId)}`; // R2
+  const own = Object.entries(await ownTools(ports));
+  const loss = lossOf(ports.servers());
+  if (loss !== undefined) return goOn(ports, [triadSays(ports, { type: "note", text: loss })], "summary");
   const tools = {
-    ...(await ownTools(ports)),
+    ...Object.fromEntries(own.filter(([, tool]) => dispatch.hasPage === true || !isOfPage(tool))),
     ...askTools(definition.calls ?? [], team, turn, idOf),
     ...transferTools(definition, team),
   };
 
   const request = async (): ReturnType<typeof prepare> => {
     const [instructions, history] = await Promise.all([ports.instructions(), ports.history()]);
+    const ofServers = instructionsOf(ports.servers());
     const situation = { facts: turn.facts, user: turn.user };
-    return prepare({ dispatch, definition, instructions, tools, history, situation, contextTokens: generation.contextTokens });
+    return prepare({ dispatch, definition, instructions, ofServers, tools, history, situation, contextTokens: generation.contextTokens });
   };
   const answer = await ask(request, tools, ports);
   const { cutShort } = answer;

@@ -1,10 +1,10 @@
 /** One call of an agent's model, inside an effect. */
-import type { Json } from "@triad/protocol";
+import { type Json, thoughtsIn } from "@triad/protocol";
 import type { ModelSettings } from "../authoring/instructed-agent.ts";
 import type { Tool } from "../authoring/turn.ts";
 import { NoteFilter, ThoughtFilter, withoutThoughts } from "../core/index.ts";
 import type { Asked, Model, ModelAnswer, ModelRequest, ToolCall } from "../model.ts";
-import type { SdkPorts } from "../ports.ts";
+import type { LiveChannel, SdkPorts } from "../ports.ts";
 import { asJson } from "../tools/tool-call.ts";
 import { recordedCall } from "../tools/tool-input.ts";
 import { askCounted } from "./ask-model.ts";
@@ -26,7 +26,7 @@ export interface GenerationPorts extends ListPorts {
   /** The attempt of the step, from 1. */
   readonly attempt: number;
   readonly ask: SdkPorts["ask"];
-  emit(text: string): void;
+  emit(text: string, event?: LiveChannel): void;
 }
 
 export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
@@ -141,6 +141,7 @@ async function streamed(model: Model, order: ModelOrder & Asked, ports: Generati
   };
   if ((order.request.stream ?? ports.settings?.stream) === false) {
     const whole = await ports.ask(model, order, ports.signal());
+    order.onThought?.(thoughtsIn(whole.parts).first);
     say(withoutThoughts(whole.text), true);
     return whole;
   }

@@ -1,9 +1,11 @@
 /** Calls a tool that a model has asked for. What goes wrong is told to the model, unless it must end the step. */
 import type { Json } from "@triad/protocol";
+import { isOfPage } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
 import { failureOf } from "../effects/step-failure.ts";
 import type { ToolCall, ToolRound } from "../model.ts";
 import { changeNote, ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
 import { inputOf } from "../tools/tool-input.ts";
 
@@ -23,12 +25,14 @@ export async function useTool(
   const { name, input, id, sent = input } = call;
   const failed = (error: string): ToolEnd => ({ call: { name, input, result: { error }, error }, told: { error }, output: null });
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
-  if (typeof tool?.execute !== "function" || call.problem !== undefined) return failed(call.problem ?? `there is no tool "${name}"`);
+  if (tool === undefined || (typeof tool.execute !== "function" && !isOfPage(tool)) || call.problem !== undefined)
+    return failed(call.problem ?? `there is no tool "${name}"`);
   try {
     const value = await inputOf(call, tool);
     const changes: Json[] = [];
     const onChanged = (known: Json): void => void changes.push(known);
-    const result = (await callTool({ name, tool, input: value, known: sent, toolCallId: id, ...own, onChanged }, ports)) ?? null;
+    const use = { name, tool, input: value, known: sent, toolCallId: id, ...own, onChanged };
+    const result = (await (isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports))) ?? null;
     const [changed] = changes;
     const used = changed === undefined ? value : await inputOf({ ...call, sent: changed }, tool);
     const output = withChangeNote(await tool.toModelOutput?.({ toolCallId: id, input: used, output: result } as never), changed);

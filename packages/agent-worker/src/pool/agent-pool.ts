@@ -3,7 +3,7 @@
  *
  * - P1: A fence is accepted once. A second dispatch of it is dropped while the step is held, and for ENDED_FENCES_MS after it ended.
  * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it may still be committed.
- * - P3: An actor keeps its thread while that thread is up, because the thread has cached the conversation.
+ * - P3: A conversation keeps its thread while that thread is up, because the thread has its history and its sessions.
  */
 import { CHECK_STEP, type CommandResult, type DispatchItem, type ViewReport } from "@triad/protocol";
 import type { ActorInput, ActorOutput } from "../core/index.ts";
@@ -12,6 +12,7 @@ import type {
   Clock,
   EffectCommand,
   EffectRecorder,
+  LiveChannel,
   ModelCall,
   StepOutcome,
   StepSink,
@@ -127,8 +128,8 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     this.options.lacking();
   }
 
-  delta(fence: number, text: string): void {
-    for (const piece of deltaPieces(text)) this.live(fence, "delta", piece);
+  delta(fence: number, text: string, event: LiveChannel = "delta"): void {
+    for (const piece of deltaPieces(text)) this.live(fence, event, piece);
   }
 
   /** Repeats what a running step has emitted, for readers who came late. */
@@ -251,7 +252,9 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   private tryThread(key: string): void {
     const actor = this.actors.get(key);
     if (actor === undefined || actor.state.phase === "idle") return;
-    const thread = this.threadChoice.for(key); // P3
+    const next = actor.state.phase === "starting" ? actor.state.mailbox[0] : actor.state.fence;
+    const { member, step, conversation = key } = this.steps.get(next ?? 0)?.dispatch ?? {};
+    const thread = this.threadChoice.for(member === 0 && step !== CHECK_STEP ? conversation : key); // P3
     if (thread === undefined) {
       this.waitingForThread.push(key);
       return;
@@ -300,7 +303,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     this.options.metrics.inFlight(this.running);
   }
 
-  private live(fence: number, event: "started" | "delta", text: string): void {
+  private live(fence: number, event: "started" | LiveChannel, text: string): void {
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted || step.dispatch.step === CHECK_STEP) return;
     this.options.sink.live(liveEvent(step, this.options.worker, event, text));

@@ -1,4 +1,5 @@
 import { type DispatchItem, type LiveEvent, limits, SHOWN_LENGTH_MAX } from "@triad/protocol";
+import type { LiveChannel } from "../ports.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 
 /** Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its text when the log has it. */
@@ -31,7 +32,7 @@ export function heldStep(dispatch: DispatchItem): HeldStep {
 }
 
 /** Builds the step's next live event, and keeps it. */
-export function liveEvent(held: HeldStep, worker: string, event: "started" | "delta", text: string): LiveEvent {
+export function liveEvent(held: HeldStep, worker: string, channel: "started" | LiveChannel, text: string): LiveEvent {
   const { task, fence, step, member, attempt, start, agent } = held.dispatch;
   const after = held.lastEffect === 0 ? {} : { after: held.lastEffect };
   const live: LiveEvent = {
@@ -43,10 +44,11 @@ export function liveEvent(held: HeldStep, worker: string, event: "started" | "de
     attempt,
     start,
     n: held.nextLive++,
-    event,
     agent,
     worker,
-    text,
+    ...(channel === "started" || channel === "delta"
+      ? { event: channel, text }
+      : { event: "delta", text: "", beside: { of: channel, text } }),
     ...after,
   };
   keep(held, live);
@@ -63,12 +65,13 @@ export function allTold({ dispatch, told = [] }: HeldStep, worker: string, to: s
 }
 
 function keep(held: HeldStep, live: LiveEvent): void {
-  held.toldLength += live.text.length;
+  held.toldLength += (live.beside ?? live).text.length;
   if (held.toldLength > KEPT_LENGTH_MAX) held.told = undefined;
   if (held.told === undefined) return;
   const last = held.told.at(-1);
-  const text = `${last?.text ?? ""}${live.text}`;
-  const goesOn = last?.event === "delta" && last.after === live.after && text.length <= PIECE_LENGTH_MAX;
-  if (goesOn) held.told[held.told.length - 1] = { ...last, n: live.n, text };
+  const text = `${(last?.beside ?? last)?.text ?? ""}${(live.beside ?? live).text}`;
+  const goesOn =
+    last?.event === "delta" && last.beside?.of === live.beside?.of && last.after === live.after && text.length <= PIECE_LENGTH_MAX;
+  if (goesOn) held.told[held.told.length - 1] = { ...last, n: live.n, ...(live.beside ? { beside: { ...live.beside, text } } : { text }) };
   else held.told.push({ ...live, from: live.n });
 }

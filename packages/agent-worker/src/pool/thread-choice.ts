@@ -1,5 +1,6 @@
 /**
- * Chooses the thread for an actor. An actor returns to its last thread while that is up, because the conversation is cached there.
+ * Chooses the thread for a conversation, or for an actor that runs beside its other steps. It returns to its last thread while that is up, because its history
+ * and its sessions with MCP servers are there.
  * Otherwise the thread with the fewest running steps is chosen.
  */
 import type { Threads } from "../ports.ts";

@@ -58,9 +58,9 @@ export class ReplayJournal extends EffectJournal {
     return super.run({ ...call, ...facts, place: undefined, undo: undo && (() => undefined) }, answer, undoing);
   }
 
-  override note<T>(name: string, make: () => T): T {
-    const value = this.owner.record.noted(name, this.place);
-    return super.note(name, value === undefined ? make : () => textToValue(value) as T);
+  override note<T>(name: string, make: () => T, about?: Pick<EffectCall, "kind" | "id">): T {
+    const value = about === undefined ? this.owner.record.noted(name, this.place) : undefined;
+    return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
   }
 
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {

@@ -77,8 +77,9 @@ export class Walls implements JournalOwner {
     return {
       sdk: {
         ...sdk,
-        mcp: async (server) => {
-          const link = await sdk.mcp(server);
+        mcp: async (server, user) => {
+          // A replay must not reach the session of the real conversation, or leave one open.
+          const link = await sdk.mcp(typeof server === "string" ? server : { ...server, scope: "step" }, user);
           // Only a live read opens the connection, but the step's end closes it.
           return { ...link, close: () => unsealed(() => link.close()) };
         },

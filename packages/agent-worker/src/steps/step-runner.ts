@@ -172,7 +172,7 @@ export class StepRunner {
   }
 
   private close(fence: number, outcome: StepOutcome): void {
-    this.running.get(fence)?.turn.modelsSoFar?.end();
+    this.running.get(fence)?.turn.endServers();
     this.running.delete(fence);
     this.events.ended(fence, outcome);
   }

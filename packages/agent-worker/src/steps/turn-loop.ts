@@ -25,6 +25,7 @@ export interface TurnLoopPorts {
   readonly definition: AgentDefinition;
   readonly surroundings: TurnInTeam;
   generation(): GenerationPorts;
+  readonly servers: RoundPorts["servers"];
   /** The step's own questions in the chat, and their answers. */
   answered(): readonly TranscriptEvent[];
 }
@@ -92,6 +93,7 @@ export class TurnLoop {
       definition,
       team: surroundings.team,
       generation: generation(),
+      servers: this.ports.servers,
       instructions: () => this.readInstructions(),
       history() {
         history ??= surroundings.memory.histories.load(dispatch, tokensMax);

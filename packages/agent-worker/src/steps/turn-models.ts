@@ -2,22 +2,12 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type Dispatch, type Json, spaceOf, TriadError, withoutLogins } from "@triad/protocol";
+import { type Dispatch, type Json, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { labelOf } from "../authoring/model-label.ts";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
-import type {
-  AnyEmbeddingModel,
-  AnyModel,
-  Generated,
-  GenerateOptions,
-  McpServer,
-  Tool,
-  ToolCallOptions,
-  ToolGroup,
-  Turn,
-} from "../authoring/turn.ts";
+import type { AnyEmbeddingModel, AnyModel, Generated, GenerateOptions, Tool, ToolCallOptions, ToolGroup, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
@@ -34,7 +24,7 @@ import type { ListedModel } from "../models/model-list.ts";
 import { recordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
-import type { CallParty, EffectRecorder, McpLink, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import type { CallParty, EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import { ToolRefused, withChangeNote } from "../tools/approval.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
 import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
@@ -42,6 +32,7 @@ import { asJson, callTool, checkToolName, endsStep, type ToolUse } from "../tool
 import { ToolFacts } from "../tools/tool-facts.ts";
 import { inputOf } from "../tools/tool-input.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
+import { holdsText, type LiveOutput } from "./live-output.ts";
 import { contextTokensOf } from "./turn-view.ts";
 
 /** What TurnModels needs from the turn and its thread. */
@@ -55,7 +46,7 @@ export interface TurnModelsPorts {
   effects(): StepJournal;
   signal(): AbortSignal;
   log(): Logger;
-  emit(text: string): void;
+  readonly live: LiveOutput;
   nowMs(): number;
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
@@ -64,9 +55,6 @@ export interface TurnModelsPorts {
   readonly turnAtModel?: TurnAtModel | undefined;
   readonly sleep?: Sleep | undefined;
 }
-
-/** A guardrail must see an answer before the user does. */
-export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean => holdsText === true && called !== true;
 
 export class TurnModels {
   readonly clock: ModelClock;
@@ -77,7 +65,6 @@ export class TurnModels {
   private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
   private readonly unrecorded = new UnrecordedTools();
   private readonly prompts = new SdkPrompts();
-  private readonly links: McpLink[] = [];
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
   private ended: { readonly error: unknown } | undefined;
   /** The last answer that the AI SDK got. */
@@ -106,7 +93,7 @@ export class TurnModels {
   }
 
   get generationPorts(): GenerationPorts {
-    const { definition, dispatch, emit } = this.ports;
+    const { definition, dispatch, live } = this.ports;
     const models = this.listed;
     return {
       ...this.modelPorts,
@@ -117,7 +104,7 @@ export class TurnModels {
       holdsText: holdsText(definition, dispatch),
       attempt: dispatch.attempt,
       ask: this.ports.sdk.ask,
-      emit,
+      emit: (text, event) => live.emit(text, event),
     };
   }
 
@@ -193,24 +180,6 @@ export class TurnModels {
     );
   }
 
-  async mcp(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
-    const link = await this.ports.sdk.mcp(server);
-    this.links.push(link);
-    const effect = { kind: "listing", name: "mcp", input: { server: link.label }, onDoubt: "sameKey", readOnly: true } as const;
-    return link.tools(await this.ports.effects().run(effect, () => link.definitions()));
-  }
-
-  /** Called when the step is over. */
-  end(): void {
-    for (const link of this.links.splice(0)) {
-      link
-        .close()
-        .catch((error: unknown) =>
-          this.ports.log().warn(`the connection to the MCP server ${withoutLogins(link.label)} was not closed cleanly: ${String(error)}`),
-        );
-    }
-  }
-
   /** The same tools, with their calls recorded as effects. Tools that the provider runs itself are left as they are. */
   tools<T extends ToolGroup>(tools: T): T {
     if (Array.isArray(tools)) return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
@@ -263,6 +232,7 @@ export class TurnModels {
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
       files: ports.files,
+      progress: (toolCall, output) => ports.live.part({ type: "progress", toolCall, output: asJson(output) }),
       warn: (message) => ports.log().warn(message),
       price: definition.price,
       identifiesByParts: isPinned(dispatch),

@@ -6,7 +6,7 @@ import type { AnyEmbeddingModel, AnyModel } from "../authoring/turn.ts";
 import type { JournalPorts } from "../effects/effect-call.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { Model } from "../model.ts";
-import type { EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import type { EffectRecorder, LiveChannel, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 
 export interface TurnSurroundings {
@@ -17,7 +17,7 @@ export interface TurnSurroundings {
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
   readonly sdk: SdkPorts;
-  emit(fence: number, text: string): void;
+  emit(fence: number, text: string, event: LiveChannel): void;
   modelCalled(call: ModelCall): void;
   /** Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON. */
   readonly openContext?: (sealed: string) => RuntimeContext;

@@ -12,6 +12,7 @@ import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
 import { finishResult, handoffResult } from "../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../authoring/scores/scoring-step.ts";
+import type { ShowOptions } from "../authoring/show-options.ts";
 import type {
   Answer,
   AnyModel,
@@ -41,15 +42,16 @@ import type { CallPorts } from "../tools/remote-call.ts";
 import type { StepWorkspace } from "../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
-import { EmittedText } from "./emitted-text.ts";
 import { fileInOrder } from "./event-order.ts";
 import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
+import { LiveOutput } from "./live-output.ts";
 import { TurnBase } from "./turn-base.ts";
 import { makeFile } from "./turn-file.ts";
 import { TurnLoop } from "./turn-loop.ts";
-import { holdsText, TurnModels } from "./turn-models.ts";
+import { TurnModels } from "./turn-models.ts";
 import { recall } from "./turn-recall.ts";
+import { TurnServers } from "./turn-servers.ts";
 import { contextTokensOf, TurnView } from "./turn-view.ts";
 import { workspaceOfTurn } from "./turn-workspace.ts";
 import { needsMemory } from "./user-recall.ts";
@@ -58,7 +60,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private modelsMade: TurnModels | undefined;
   private viewMade: TurnView | undefined;
   private workspaceMade: StepWorkspace | undefined;
-  private readonly emitted = new EmittedText();
+  private serversMade: TurnServers | undefined;
+  private liveMade: LiveOutput | undefined;
   private readonly loop: TurnLoop | undefined;
 
   constructor(...given: ConstructorParameters<typeof TurnBase>) {
@@ -66,7 +69,15 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { dispatch, definition, surroundings } = this;
     if (definition.instructed === undefined) return;
     const generation = () => this.models.generationPorts;
-    this.loop = new TurnLoop({ turn: this, dispatch, definition, surroundings, generation, answered: () => this.answered });
+    this.loop = new TurnLoop({
+      turn: this,
+      dispatch,
+      definition,
+      surroundings,
+      generation,
+      servers: () => this.servers.used,
+      answered: () => this.answered,
+    });
   }
 
   get instructions(): string {
@@ -146,9 +157,39 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       effects: () => this.effects,
       signal: () => this.signal,
       log: () => this.log,
-      emit: (text) => this.emit(text),
+      live: this.live,
     });
     return this.modelsMade;
+  }
+
+  private get servers(): TurnServers {
+    const { dispatch, definition, surroundings } = this;
+    this.serversMade ??= new TurnServers({
+      dispatch,
+      definition,
+      surroundings,
+      effects: () => this.effects,
+      warn: (text) => this.log.warn(text),
+    });
+    return this.serversMade;
+  }
+
+  /** Called when the step is over. */
+  endServers(): void {
+    this.serversMade?.end();
+  }
+
+  private get live(): LiveOutput {
+    const { dispatch, definition, surroundings } = this;
+    this.liveMade ??= new LiveOutput({
+      dispatch,
+      definition,
+      isOver: () => this.abortReason !== undefined,
+      effects: () => this.effects,
+      log: () => this.log,
+      send: (text, event) => surroundings.emit(dispatch.fence, text, event),
+    });
+    return this.liveMade;
   }
 
   prompt(values: Readonly<Record<string, Json | undefined>> = {}, options: PromptOptions = {}): string {
@@ -269,13 +310,15 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   async mcp(server: McpServer): Promise<ServerTools> {
     this.randomness.turnOff("mcp");
-    return (await this.models.mcp(server)) as ServerTools;
+    return (await this.servers.tools(server)) as ServerTools;
   }
 
   emit(delta: string): void {
-    if (this.abortReason !== undefined || holdsText(this.definition, this.dispatch)) return;
-    const text = this.emitted.take(delta, () => this.log);
-    if (text !== "") this.surroundings.emit(this.dispatch.fence, text);
+    this.live.emit(delta);
+  }
+
+  show(name: string, data: unknown, options: ShowOptions = {}): void {
+    this.live.show(name, data, options);
   }
 
   /** @param handsOff what the step has returned */

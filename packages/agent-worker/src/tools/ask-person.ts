@@ -26,7 +26,7 @@ export async function askPerson(
 /** Returns the value that `read` makes of the first answer that it accepts. */
 export async function askUntilFits(
   text: string,
-  about: Pick<EffectCall, "kind" | "id" | "answer" | "toolCall" | "approves">,
+  about: Pick<EffectCall, "kind" | "id" | "answer" | "toolCall" | "approves" | "isExact">,
   read: (given: unknown) => Promise<Checked>,
   journal: StepJournal,
 ): Promise<unknown> {

@@ -11,13 +11,15 @@ import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { approved, type WantedCall } from "./approval.ts";
 import { type LinePorts, placeFor } from "./call-limits.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
-import { notCalled, questionIn, untilAsked } from "./tool-question.ts";
+import { type GivenAnswer, notCalled, questionIn, untilAsked } from "./tool-question.ts";
 
 export interface ToolPorts extends LinePorts {
   readonly effects: StepJournal;
   readonly toolFacts: ToolFacts;
   readonly stepTurn: Turn;
   warn(message: string): void;
+  /** @param toolCall the model's id for the call that has yielded this value */
+  progress(toolCall: string, output: unknown): void;
 }
 
 export interface ToolUse extends WantedCall {
@@ -58,7 +60,7 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
       turn: { value: turn },
       runtimeContext: { get: () => turn.runtimeContext },
     });
-    const run = (): Promise<unknown> => lastOf(execute(input as never, given));
+    const run = (): Promise<unknown> => lastOf(execute(input as never, given), (output) => ports.progress(toolCallId, output));
     const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
     if (isResult(result)) ports.warn(DROPPED_RESULT);
     return result;
@@ -74,14 +76,14 @@ async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts:
   // Provider tools of the AI SDK have an `id` with another meaning.
   const ownId = tool.type === "provider" ? undefined : tool.id;
   const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
-  const given: unknown[] = [];
+  const given: GivenAnswer[] = [];
   const policy = tool.onDoubt ?? onDoubt ?? "sameKey";
   const place = placeOf(use, ports);
   for (let firstKey: string | undefined; ; ) {
     const effect = {
       kind: "tool" as const,
       name: `${TOOL_PREFIX}${name}`,
-      input: given.length === 0 ? known : { input: known, answers: given },
+      input: given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
       onDoubt: policy,
       toolCall: toolCallId,
       certain: tool.certain,
@@ -95,7 +97,7 @@ async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts:
     const asked = questionIn(returned);
     if (asked === undefined) return returned;
     firstKey = asked.key;
-    given.push(await ports.effects.run(asked.question, notCalled));
+    given.push({ words: asked.question.words, value: await ports.effects.run(asked.question, notCalled) });
   }
 }
 
@@ -166,10 +168,13 @@ function plainOf(item: unknown): unknown {
 }
 
 /** Tools of the AI SDK may yield preliminary results. The last one counts. */
-async function lastOf(result: unknown): Promise<unknown> {
+async function lastOf(result: unknown, show: (output: unknown) => void): Promise<unknown> {
   if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result)) return result;
   let last: unknown;
-  for await (const one of result as AsyncIterable<unknown>) last = one;
+  for await (const one of result as AsyncIterable<unknown>) {
+    show(one);
+    last = one;
+  }
   return last;
 }
 

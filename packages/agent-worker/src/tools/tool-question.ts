@@ -12,6 +12,11 @@ interface Asked {
   readonly key: string;
 }
 
+export interface GivenAnswer {
+  readonly words: string | undefined;
+  readonly value: unknown;
+}
+
 /** Returns the answer to the tool's next question, or ends this call of the tool. */
 type Answerer = (question: EffectCall) => Promise<unknown>;
 
@@ -21,11 +26,12 @@ const answerers = new AsyncLocalStorage<Answerer>();
 export const askedByTool = (question: EffectCall): Promise<unknown> | undefined => answerers.getStore()?.(question);
 
 /** Returns the tool's result, or its first question that has no answer in `given`. @param key idempotency key for the tool */
-export function untilAsked(given: readonly unknown[], key: string, call: (key: string) => unknown): Promise<unknown> {
+export function untilAsked(given: readonly GivenAnswer[], key: string, call: (key: string) => unknown): Promise<unknown> {
   const asked = Promise.withResolvers<Asked>();
   let used = 0;
   const answer: Answerer = (question) => {
-    if (used < given.length) return Promise.resolve(given[used++]);
+    while (question.isExact === true && used < given.length && given[used]?.words !== question.words) used++;
+    if (used < given.length) return Promise.resolve(given[used++]?.value);
     asked.resolve({ [ASKED]: question, key });
     return never();
   };

@@ -57,6 +57,8 @@ export function dispatchOf(
     ...(userFacts === undefined ? {} : { userFacts }),
     ...(input.files === undefined ? {} : { files: input.files }),
     ...(task.parent === undefined ? {} : { called: true as const }),
+    ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
+    ...(task.hasPage && { hasPage: task.hasPage }),
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
     ...budgetOf(tx, task, task.step),

@@ -1,6 +1,6 @@
 /** What a reader of a step's text sees, however late the live text comes, and however often the step begins. */
 
-import type { Part } from "@triad/protocol";
+import type { AnyPart } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LiveText } from "../../src/protocols/parts/live-text.ts";
@@ -9,14 +9,14 @@ import { type Scene, ShownStep, withLive, withOutput } from "../../src/protocols
 const call = { type: "call", step: 1, id: "c", tool: "t", input: null } as const;
 
 /** What somebody has on the screen after these parts. */
-function screenOf(parts: readonly Part[]): string {
+function screenOf(parts: readonly AnyPart[]): string {
   return parts.reduce((text, part) => (part.type === "text" ? text + part.text : part.type === "void" ? part.kept : text), "");
 }
 
 describe("a step's text", () => {
   it("is taken back only from the first difference on", () => {
     const shown = new ShownStep(1);
-    const next = (scene: Scene, isOver = false): readonly Part[] => [...shown.next(scene, isOver)];
+    const next = (scene: Scene, isOver = false): readonly AnyPart[] => [...shown.next(scene, isOver)];
     expect(next(["alpha beta"])).toEqual([{ type: "text", step: 1, text: "alpha beta" }]);
     expect(next([]), "the next attempt has not said anything yet").toEqual([]);
     expect(next(["alpha"])).toEqual([]);
@@ -49,7 +49,7 @@ describe("a step's text", () => {
       fc.property(texts, fc.array(fc.tuple(fc.nat(4), fc.nat(40))), (said, looks) => {
         const all = said.join("");
         const shown = new ShownStep(1);
-        const parts: Part[] = [];
+        const parts: AnyPart[] = [];
         for (const [recorded, live] of looks.toSorted((a, b) => a[0] - b[0])) {
           const known = said.slice(0, recorded);
           parts.push(...shown.next(withLive(known, all.slice(0, Math.max(live, known.join("").length))), false));
@@ -88,7 +88,7 @@ it("live text is whole after a repetition, whatever got lost before", () => {
       for (const n of arrived.slice(0, at)) text.add({ ...about, n, text: words[n] ?? "" });
       for (const event of repeated) text.add(event);
       for (const n of arrived.slice(at)) text.add({ ...about, n, text: words[n] ?? "" });
-      expect(text.upTo(0)).toBe("abcdef");
+      expect(text.upTo(0).text).toBe("abcdef");
     }),
     { seed: 29, numRuns: 300 },
   );

@@ -124,7 +124,8 @@ function shownOf(
   // An answer without a round is a plain text of its agent's only model.
   const isPlain = entry.type === "step" && entry.by === reader.agent && before !== undefined && !isSameStep(before, entry);
   if (whole.reasons && !isOwn(entry, reader) && !isPlain) messages = messages.map(withEmptyReasoning);
-  messages = [...messages, ...partsIn(entry.messages, "repeated").flatMap(({ text }) => (text === undefined ? [] : [note(text)]))];
+  const notes = [...partsIn(entry.messages, "repeated"), ...(entry.type === "round" ? partsIn(entry.messages, "note") : [])];
+  messages = [...messages, ...notes.flatMap(({ text }) => (text === undefined ? [] : [note(text)]))];
   if (messages.length > 0 && before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE) messages = [GOES_ON, ...messages];
   forms.set(entry, { key, messages });
   return messages;

@@ -3,6 +3,7 @@
  * closed, the whole group ends: also what a wrapper such as `npx` has started, and servers that ignore SIGTERM.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
 import { type JSONRPCMessage, type MCPTransport, validateJSONRPCMessage } from "@ai-sdk/mcp";
 import { NotTaken } from "./not-taken.ts";
 
@@ -17,6 +18,8 @@ export interface ServerCommand {
 const INHERITED = ["HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER"] as const;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
+/** Ends the group `$0` when its own input ends. */
+const WATCHER = `read -r _; kill -s TERM -- "-$0" && sleep ${GRACE_MS / 1_000} && kill -s KILL -- "-$0"`;
 
 export class CommandTransport implements MCPTransport {
   /** Asks the client to find out which version of the protocol the server speaks. */
@@ -32,7 +35,10 @@ export class CommandTransport implements MCPTransport {
   private begun: string[] = [];
   private grace: NodeJS.Timeout | undefined;
 
-  constructor(server: ServerCommand) {
+  private readonly outlastsStep: boolean;
+
+  constructor(server: ServerCommand, outlastsStep = false) {
+    this.outlastsStep = outlastsStep;
     this.server = server;
   }
 
@@ -46,6 +52,7 @@ export class CommandTransport implements MCPTransport {
       ...(cwd === undefined ? {} : { cwd }),
     });
     this.child = child;
+    if (this.outlastsStep && child.pid !== undefined) this.watch(child, child.pid);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.read(text));
     for (const stream of [child.stdin, child.stdout]) stream.on("error", (error) => this.onerror?.(error));
     // What the server has started must not outlive it, and would keep its output open.
@@ -77,6 +84,14 @@ export class CommandTransport implements MCPTransport {
     this.child?.stdin?.end();
     this.kill("SIGTERM");
     this.grace = setTimeout(() => this.kill("SIGKILL"), GRACE_MS);
+  }
+
+  /** A server that outlasts its step must not keep this process alive, and must end with this thread, however that ends. */
+  private watch(child: ChildProcess, group: number): void {
+    const watcher = spawn("sh", ["-c", WATCHER, String(group)], { stdio: ["pipe", "ignore", "ignore"], detached: true });
+    watcher.on("error", (error) => this.onerror?.(error));
+    child.on("exit", () => watcher.kill("SIGKILL"));
+    for (const handle of [child, child.stdin as Socket, child.stdout as Socket, watcher, watcher.stdin as Socket]) handle.unref();
   }
 
   private kill(signal: NodeJS.Signals): void {

@@ -4,14 +4,18 @@
  *
  * - M5: A request that the server did not take is made once more over a new connection. The server may be away for a moment meanwhile.
  * - M6: Every other lost answer is an error that tells the step's journal that the call may have happened. Then the tool's `onDoubt` decides.
+ * - M7: The id of a session over HTTP has what another worker needs to go on with it. A command's session ends with its process.
  */
 
+import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { createMCPClient, type MCPClient, MCPClientError } from "@ai-sdk/mcp";
-import { loginOf, withoutLogins } from "@triad/protocol";
+import { createMCPClient, ElicitationRequestSchema, type MCPClient, type MCPClientConfig, MCPClientError } from "@ai-sdk/mcp";
+import { loginOf, parsedJson, withoutLogins } from "@triad/protocol";
 import { neverArrived } from "../../effects/uncertain-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
+import { SessionOver } from "./not-taken.ts";
+import { RunningCalls } from "./running-calls.ts";
 
 export interface ServerUrl {
   readonly url: string;
@@ -21,10 +25,21 @@ export interface ServerUrl {
 /** Pauses between attempts to reach a server that has worked before. */
 const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 
-interface Open {
-  readonly client: Promise<MCPClient>;
-  readonly isOver: () => boolean;
+export interface Session {
+  readonly client: MCPClient;
+  /** Follows M7. Empty if the server has no sessions. */
+  readonly id: string;
+  readonly calls: RunningCalls;
 }
+
+interface Open {
+  readonly session: Promise<Session>;
+  readonly isOver: () => boolean;
+  id?: string;
+}
+
+/** Thrown by a request itself, before it has asked the server anything. */
+export class NotAsked extends Error {}
 
 export class McpConnection {
   private readonly server: ServerUrl | ServerCommand;
@@ -32,23 +47,39 @@ export class McpConnection {
   private readonly closing = new AbortController();
   private open: Open | undefined;
   /** Also those that were replaced: other requests may still wait for answers there. */
-  private readonly clients: Promise<MCPClient>[] = [];
+  private readonly all = new Set<Open>();
+  private readonly outlastsStep: boolean;
+  /** The id of the session that the next connection goes on with. */
+  private wanted: string | undefined;
+  /** The id of the session that the server has last refused. */
+  private lost: string | undefined;
 
-  constructor(server: ServerUrl | ServerCommand, label: string) {
+  constructor(server: ServerUrl | ServerCommand, label: string, outlastsStep = false) {
+    this.outlastsStep = outlastsStep;
     this.server = server;
     this.label = label;
   }
 
+  /** The conversation has this session, which another worker may have begun. */
+  goOnWith(id: string): void {
+    if (!("url" in this.server) || id === this.wanted) return;
+    this.wanted = id;
+    if (this.open?.id !== id) this.open = undefined;
+  }
+
   /** @param isKnown the server has worked before, so it is worth waiting for. @throws the server's own errors, and errors by which the journal judges the call */
-  async request<T>(ask: (client: MCPClient) => Promise<T>, isKnown: boolean): Promise<T> {
+  async request<T>(ask: (session: Session) => Promise<T>, isKnown: boolean): Promise<T> {
     for (let isSecond = false; ; isSecond = true) {
       const open = await this.connected(isKnown);
       try {
-        return await ask(await open.client);
+        return await ask(await open.session);
       } catch (error) {
-        if (isFromServer(error) || this.closing.signal.aborted) throw error;
+        if (error instanceof NotAsked || isFromServer(error) || this.closing.signal.aborted) throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
         if (this.open === open) this.open = undefined;
+        // A server that was only away may still have the session.
+        if (error instanceof SessionOver) this.lost = open.id;
+        else if (this.outlastsStep) this.wanted = open.id;
         if (isSecond) throw this.problem("it took no request", error, "ECONNREFUSED");
       }
     }
@@ -57,8 +88,8 @@ export class McpConnection {
   async close(): Promise<void> {
     this.closing.abort(new Error("the step is over"));
     // What failed to open has been reported by the request that needed it.
-    const opened = await Promise.allSettled(this.clients);
-    await Promise.all(opened.map((client) => (client.status === "fulfilled" ? client.value.close() : undefined)));
+    const opened = await Promise.allSettled([...this.all].map(({ session }) => session));
+    await Promise.all(opened.map((one) => (one.status === "fulfilled" ? one.value.client.close() : undefined)));
   }
 
   private async connected(isKnown: boolean): Promise<Open> {
@@ -66,14 +97,15 @@ export class McpConnection {
     for (let i = 0; ; i++) {
       if (this.open?.isOver() !== false) {
         this.open = this.connect();
-        this.clients.push(this.open.client);
+        this.all.add(this.open);
       }
       const { open } = this;
       try {
-        await open.client;
+        open.id = (await open.session).id;
         return open;
       } catch (error) {
         if (this.open === open) this.open = undefined;
+        this.all.delete(open);
         const afterMs = isKnown && neverArrived(error) ? PAUSES_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
         if (afterMs === undefined || signal.aborted) throw this.problem("there is no connection", error, "ECONNREFUSED");
@@ -83,20 +115,52 @@ export class McpConnection {
   }
 
   private connect(): Open {
-    const { server, closing } = this;
-    const initializationOptions = { signal: closing.signal };
-    if ("url" in server) {
-      const { url, headers: login } = loginOf(new URL(server.url));
-      const isNamed = Object.keys(server.headers ?? {}).some((name) => name.toLowerCase() === "authorization");
-      const transport = { type: "http", url, headers: { ...(isNamed ? {} : login), ...server.headers }, fetch: mcpFetch() } as const;
-      return { client: createMCPClient({ transport, initializationOptions }), isOver: () => false };
-    }
-    const transport = new CommandTransport(server);
+    const { server } = this;
+    if ("url" in server)
+      return { session: this.overHttp(server, this.wanted === this.lost ? undefined : this.wanted), isOver: () => false };
+    const transport = new CommandTransport(server, this.outlastsStep);
     let isReady = false;
-    const client = createMCPClient({ transport, initializationOptions }).finally(() => {
+    const session = this.begin({ transport }, () => randomUUID()).finally(() => {
       isReady = true;
     });
-    return { client, isOver: () => isReady && transport.isOver };
+    return { session, isOver: () => isReady && transport.isOver };
+  }
+
+  /** Follows M7. @param earlier the id of the session to go on with */
+  private async overHttp(server: ServerUrl, earlier?: string): Promise<Session> {
+    const { url, headers: login } = loginOf(new URL(server.url));
+    const isNamed = Object.keys(server.headers ?? {}).some((name) => name.toLowerCase() === "authorization");
+    const transport = { type: "http", url, headers: { ...(isNamed ? {} : login), ...server.headers }, fetch: mcpFetch() } as const;
+    const [initialSessionId, protocolVersion = "", hasInstructions] = (parsedJson(earlier ?? "") ?? []) as [string?, string?, boolean?];
+    if (earlier === undefined || initialSessionId === undefined) {
+      let own: string | undefined;
+      const idOf = ({ initializeResult, instructions }: MCPClient): string =>
+        own === undefined ? "" : JSON.stringify([own, initializeResult.protocolVersion, instructions !== undefined]);
+      return this.begin({ transport: { ...transport, onSessionIdChange: (id) => (own ??= id) } }, idOf);
+    }
+    // A server gives its instructions only at the beginning of a session.
+    const fresh = hasInstructions === true ? (await this.overHttp(server)).client : undefined;
+    await fresh?.close();
+    const least = { capabilities: { tools: {} }, serverInfo: { name: "", version: "" } };
+    const initialInitializeResult = { ...(fresh?.initializeResult ?? least), protocolVersion };
+    return this.begin(
+      { transport: { ...transport, initialSessionId, initialProtocolVersion: protocolVersion }, initialInitializeResult },
+      () => earlier,
+    );
+  }
+
+  private async begin(
+    config: Pick<MCPClientConfig, "transport" | "initialInitializeResult">,
+    idOf: (client: MCPClient) => string,
+  ): Promise<Session> {
+    const client = await createMCPClient({
+      ...config,
+      capabilities: { elicitation: {} },
+      initializationOptions: { signal: this.closing.signal },
+    });
+    const calls = new RunningCalls();
+    client.onElicitationRequest(ElicitationRequestSchema, ({ params }) => calls.elicit(params));
+    return { client, id: idOf(client), calls };
   }
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */

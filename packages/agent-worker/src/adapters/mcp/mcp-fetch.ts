@@ -10,7 +10,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
 import { withoutTimeouts } from "../models/without-timeouts.ts";
-import { NotTaken } from "./not-taken.ts";
+import { NotTaken, SessionOver } from "./not-taken.ts";
 
 /** Code of the error that stands for a missing answer (M2). */
 export const NO_ANSWER = -32_099;
@@ -53,7 +53,7 @@ export function mcpFetch(): typeof fetch {
     if (init.method !== "POST" || typeof init.body !== "string") return response;
     const { id, method } = JSON.parse(init.body) as Request;
     const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
-    if (problem !== undefined) throw new NotTaken(problem);
+    if (problem !== undefined) throw problem;
     const isStream = response.headers.get("content-type")?.includes("text/event-stream") === true;
     if (!isStream || response.body === null || id === undefined || method === undefined) return response;
     const resume = async (lastEvent: string): Promise<Response | undefined> => {
@@ -70,14 +70,15 @@ export function mcpFetch(): typeof fetch {
 }
 
 /** M3 */
-async function whyNotTaken(response: Response, method: string | undefined, hasSession: boolean): Promise<string | undefined> {
+async function whyNotTaken(response: Response, method: string | undefined, hasSession: boolean): Promise<NotTaken | undefined> {
   const { status } = response;
   // A gateway can't tell whether the server behind it got the request. For anything but a call, that makes no difference.
-  if (status === 503 || ((status === 502 || status === 504) && method !== "tools/call")) return `the service is away (status ${status})`;
+  if (status === 503 || ((status === 502 || status === 504) && method !== "tools/call"))
+    return new NotTaken(`the service is away (status ${status})`);
   if (!hasSession || (status !== 404 && status !== 400)) return undefined;
   // By the specification, a lost session gives 404. Many servers answer 400, which also has other meanings.
   if (status === 400 && !/session|not initialized/i.test(await response.clone().text())) return undefined;
-  return `the session is over (status ${status})`;
+  return new SessionOver(`the session is over (status ${status})`);
 }
 
 /** The events of one answer, over as many connections as it takes (M2). */

@@ -4,3 +4,6 @@ export class NotTaken extends Error {
   /** Tells the journal of the step that nothing happened. */
   readonly code = "ECONNREFUSED";
 }
+
+/** The server no longer knows the session. */
+export class SessionOver extends NotTaken {}

@@ -33,7 +33,7 @@ export class EarlyEvents {
     if (oldest !== undefined && this.kept.size >= TASKS_MAX) this.take(oldest);
     const events: LiveEvent[] = [];
     const unsubscribe = this.messenger.onLiveEvents(task, (event) => {
-      if (event.from === undefined && events.length < limits.LIVE_EVENTS_MAX) events.push(event);
+      if (isForStream(event) && events.length < limits.LIVE_EVENTS_MAX) events.push(event);
     });
     const cancel = this.clock.schedule(KEPT_MS, () => this.take(task));
     this.kept.set(task, {
@@ -54,3 +54,6 @@ export class EarlyEvents {
     return kept.events;
   }
 }
+
+/** A stream of events has no thoughts and no parts, and no repetition that another reader asked for. */
+export const isForStream = ({ beside, from }: LiveEvent): boolean => from === undefined && beside === undefined;

@@ -10,7 +10,7 @@ import type { TaskEventRecord, TaskRecord } from "../../rules/state/records.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 import type { TaskStreamEvent } from "../views/task-event-view.ts";
 import { streamEvent } from "../views/task-event-view.ts";
-import type { EarlyEvents } from "./early-events.ts";
+import { type EarlyEvents, isForStream } from "./early-events.ts";
 import { tasksOf } from "./tasks-of-entry.ts";
 
 export interface TaskStreamPorts {
@@ -128,7 +128,7 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   }
 
   private onLive(event: LiveEvent): void {
-    if (event.from !== undefined) return; // A repetition that another reader asked for.
+    if (!isForStream(event)) return;
     const nowMs = this.ports.clock.monotonicMs();
     this.held = this.held.filter((held) => nowMs - held.atMs <= limits.LIVE_EVENTS_MS);
     if (this.held.length >= limits.LIVE_EVENTS_MAX) return;

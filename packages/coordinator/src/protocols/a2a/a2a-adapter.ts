@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { namesIn } from "../chats/chat-request.ts";
+import { baseOf } from "../session/base-address.ts";
 import { noMethod, RpcError, readParams, readRpc, resultOf, rpcErrors } from "../session/json-rpc.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
@@ -47,7 +48,7 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
 async function serve(call: AdapterCall, session: Session, method: string, params: unknown): Promise<object | AsyncIterable<object>> {
   const { request, signal } = call;
   const isOlder = RENAMED.has(method);
-  const shown = (task: string): ShownTask => new ShownTask(session, isOlder, task);
+  const shown = (task: string): ShownTask => new ShownTask(session, isOlder, task, baseOf(request));
   const found = async (): Promise<string> => (await session.find(readParams(named, params).id)).id;
   switch (RENAMED.get(method) ?? method) {
     case "SendMessage": {
@@ -82,7 +83,7 @@ async function serve(call: AdapterCall, session: Session, method: string, params
       return shown(task).whole(standing);
     }
     case "ListTasks":
-      return listTasks(session, params);
+      return listTasks(session, params, baseOf(request));
     case "GetExtendedAgentCard":
       return cardOf(request, session, isOlder);
     default:

@@ -1,10 +1,10 @@
 /**
  * A task and its events in the words of A2A 1.0, or of 0.3.
  *
- * A task has one artifact. In a stream, it holds the text of the current step, and at the end the task's output. So a client gets the same answer with and
+ * A task has one artifact for its answer, and one for each file. In a stream, the first holds the text of the current step, and at the end the task's output. So a client gets the same answer with and
  * without a stream.
  */
-import type { Part, TaskStatus } from "@triad/protocol";
+import type { AnyPart, FileView, TaskStatus } from "@triad/protocol";
 import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
@@ -26,6 +26,9 @@ export const stateName = (state: string): string => `TASK_STATE_${state.toUpperC
 export const updatedAt = (state: StateReader, { id, events, openedAt, endedAt }: TaskRecord): number =>
   endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
 
+/** These parts come as they are, each in the message of a status. */
+const AS_DATA: readonly AnyPart["type"][] = ["call", "result", "progress", "called", "reasoning", "source", "data"];
+
 const KINDS = { task: "task", statusUpdate: "status-update", artifactUpdate: "artifact-update" } as const;
 
 export class ShownTask {
@@ -35,7 +38,11 @@ export class ShownTask {
   /** Whether the stream's artifact has text of the current step. */
   private hasText = false;
 
-  constructor(session: Session, isOlder: boolean, taskId: string) {
+  private readonly base: string;
+
+  /** @param base the coordinator's address as the client knows it */
+  constructor(session: Session, isOlder: boolean, taskId: string, base: string) {
+    this.base = base;
     const { conversation } = session.ports.reads.found(taskId);
     this.session = session;
     this.isOlder = isOlder;
@@ -46,7 +53,7 @@ export class ShownTask {
   /** @param complaint why the last answer was refused */
   whole(standing: Standing, complaint?: string): object {
     const { output } = standing;
-    return this.task(this.statusOf(standing, complaint), output === undefined ? [] : [this.artifact(output)]);
+    return this.task(this.statusOf(standing, complaint), output === undefined ? [] : [this.artifact(output), ...this.files(standing)]);
   }
 
   event(kind: keyof typeof KINDS, fields: object): object {
@@ -85,7 +92,7 @@ export class ShownTask {
     yield* this.end();
   }
 
-  private *texts(part: Part): Generator<object> {
+  private *texts(part: AnyPart): Generator<object> {
     if (part.type === "text") yield this.text(part.text, this.hasText);
     if (part.type === "void") yield this.text(part.kept, false);
     if (part.type === "text" || part.type === "void" || part.type === "step")
@@ -96,12 +103,24 @@ export class ShownTask {
   private async *end(complaint?: string): AsyncGenerator<object, void> {
     const standing = await this.session.standing(this.ids.taskId);
     if (standing.output !== undefined) yield this.text(standing.output, false, true);
+    for (const artifact of this.files(standing))
+      yield this.event("artifactUpdate", { ...this.ids, artifact, append: false, lastChunk: true });
     yield this.update(this.statusOf(standing, complaint), true);
   }
 
-  private *tool(part: Part): Generator<object> {
-    if (part.type !== "call" && part.type !== "result") return;
-    yield this.update(this.status("working", `${this.ids.taskId}-${part.type}-${part.id}`, [this.part("data", part)]), false);
+  private *tool(part: AnyPart): Generator<object> {
+    if (!AS_DATA.includes(part.type)) return;
+    const id = "id" in part ? part.id : crypto.randomUUID();
+    yield this.update(this.status("working", `${this.ids.taskId}-${part.type}-${id}`, [this.part("data", part)]), false);
+  }
+
+  private files({ task, output }: Standing): readonly object[] {
+    const partOf = ({ id, name, type }: FileView): object => {
+      const url = `${this.base}/v1/files/${encodeURIComponent(id)}`;
+      return this.isOlder ? { kind: "file", file: { uri: url, name, mimeType: type } } : { url, filename: name, mediaType: type };
+    };
+    const files = output === undefined ? [] : (task.outputFiles ?? []);
+    return files.map((file, i) => ({ artifactId: `file-${i + 1}`, name: file.name, parts: [partOf(file)] }));
   }
 
   private task(status: object, artifacts: readonly object[]): object {

@@ -47,7 +47,7 @@ const query = z.object({
   includeArtifacts: z.boolean().default(false),
 });
 
-export async function listTasks(session: Session, params: unknown): Promise<object> {
+export async function listTasks(session: Session, params: unknown, base: string): Promise<object> {
   const { contextId, status, statusTimestampAfter: since, pageSize, pageToken, includeArtifacts } = readParams(query, params);
   const { state } = session.ports;
   session.needs("read", "Listing tasks");
@@ -62,7 +62,10 @@ export async function listTasks(session: Session, params: unknown): Promise<obje
   let length = 0;
   for (const one of left.slice(0, pageSize)) {
     const standing = includeArtifacts ? await session.standing(one.task.id) : one;
-    tasks.push({ ...new ShownTask(session, false, one.task.id).whole(standing), ...(includeArtifacts ? {} : { artifacts: undefined }) });
+    tasks.push({
+      ...new ShownTask(session, false, one.task.id, base).whole(standing),
+      ...(includeArtifacts ? {} : { artifacts: undefined }),
+    });
     length += standing.output?.length ?? 0;
     if (length > ARTIFACTS_LENGTH_MAX) break;
   }

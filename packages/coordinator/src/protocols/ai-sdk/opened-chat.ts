@@ -1,5 +1,5 @@
 /** The messages of a stored chat, as its page saw them. The code that streams them makes their chunks, and the AI SDK joins these as `useChat` does. */
-import { type ChatReply, type Part, TriadError } from "@triad/protocol";
+import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../api/views/pace.ts";
 import type { ChatRecord } from "../../rules/state/chat-records.ts";
@@ -95,7 +95,7 @@ async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string
 }
 
 /** What the page had when the person typed this. */
-function partsUntil(parts: readonly Part[], next: ChatReply | undefined): readonly Part[] {
+function partsUntil(parts: readonly AnyPart[], next: ChatReply | undefined): readonly AnyPart[] {
   if (next === undefined) return parts;
   const end = parts.findIndex(
     ({ type, ...part }) => type === "waits" || type === "end" || (type === "answer" && "id" in part && part.id === next.question),
@@ -104,7 +104,7 @@ function partsUntil(parts: readonly Part[], next: ChatReply | undefined): readon
 }
 
 /** If a typed answer has not reached its question, the message after it has the question again. */
-function askedAgain(message: PageMessage, parts: readonly Part[]): PageMessage {
+function askedAgain(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
   const isOpen = message.answered !== undefined && !parts.some((part) => part.type === "answer" && part.id === message.answered);
   return isOpen ? { ...message, complaint: message.complaint ?? "" } : message;
 }

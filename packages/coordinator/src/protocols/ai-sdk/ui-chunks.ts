@@ -5,9 +5,10 @@
  * that is void.
  * U2: A page sends an answer by itself once all tools of the last step have a result that were not called by the server. So tools of agents are marked, and a
  * step lasts while a question is open. It ends with the answer.
+ * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer comes in other chunks, which make the same part.
  */
 
-import type { Part, QuestionPart } from "@triad/protocol";
+import type { AnswerPart, AnyPart, QuestionPart, ReasoningPart, SourcePart } from "@triad/protocol";
 import type { UIMessageChunk } from "ai";
 
 /** The name of the tool that stands for a question. */
@@ -16,9 +17,16 @@ const ASK = "ask";
 export class UiChunks {
   private text: string | undefined;
   private texts = 0;
+  private step = 0;
   /** The text of the agent's step: before the last `start-step`, and since then. */
   private before = "";
   private now = "";
+  /** The id of the thought that is being written, the thoughts of the agent's step, and the other chunks that a `reset-step` would remove. */
+  private thought: string | undefined;
+  private thoughts = "";
+  private kept: UIMessageChunk[] = [];
+  /** Ids of the calls that the page runs. */
+  private readonly inPage = new Set<string>();
   /** Ids of the questions that are no approvals, and of all that lack an answer. */
   private readonly asked = new Set<string>();
   private readonly open = new Set<string>();
@@ -28,23 +36,37 @@ export class UiChunks {
     this.before += this.now;
     this.now = "";
     this.text = undefined;
+    this.thought = undefined;
+    this.kept = [];
     yield { type: "start", messageId: message };
     yield { type: "start-step" };
   }
 
-  *next(part: Part): Generator<UIMessageChunk> {
+  *next(part: AnyPart): Generator<UIMessageChunk> {
     switch (part.type) {
       case "step":
+        this.step = part.step;
         this.before = "";
         this.now = "";
+        this.thoughts = "";
         return;
       case "text":
         return yield* this.say(part.text);
       case "void":
-        this.text = undefined;
-        this.now = "";
-        yield { type: "reset-step" };
-        return yield* this.say(part.kept.slice(this.before.length));
+        return yield* this.reset(part.kept.slice(this.before.length));
+      case "reasoning":
+        return yield* this.reason(part);
+      case "source":
+        return yield* this.add(sourceChunk(part));
+      case "data": {
+        const chunk = { type: `data-${part.name}`, data: part.data, ...(part.key === undefined ? {} : { id: part.key }) } as const;
+        return yield* part.transient === true ? [{ ...chunk, transient: true }] : this.add(chunk);
+      }
+      case "called":
+        return yield* this.add({ type: "data-agent", id: part.id, data: { toolCallId: part.call, agent: part.agent, parts: part.parts } });
+      case "progress":
+        yield { type: "tool-output-available", toolCallId: part.call, output: part.output, providerExecuted: true, preliminary: true };
+        return;
       case "call":
         yield* this.endText();
         yield { type: "tool-input-available", toolCallId: part.id, toolName: part.tool, input: part.input, providerExecuted: true };
@@ -63,7 +85,9 @@ export class UiChunks {
         this.open.delete(part.id);
         // An approval ends with the result of its tool.
         if (!this.asked.has(part.id)) return;
-        yield { type: "tool-output-available", toolCallId: part.id, output: part.answer ?? null };
+        yield this.inPage.has(part.id)
+          ? pageResult(part)
+          : { type: "tool-output-available", toolCallId: part.id, output: part.answer ?? null };
         return yield* this.nextStep();
       case "stepEnd":
         yield* this.endText();
@@ -75,20 +99,61 @@ export class UiChunks {
     }
   }
 
-  private *ask({ id, call, text, choices, schema }: QuestionPart): Generator<UIMessageChunk> {
+  private *ask({ id, call, text, choices, schema, tool }: QuestionPart): Generator<UIMessageChunk> {
     this.open.add(id);
     if (call !== undefined) {
       yield { type: "tool-approval-request", approvalId: id, toolCallId: call };
       return;
     }
     this.asked.add(id);
+    if (tool !== undefined) {
+      this.inPage.add(id);
+      const about = { toolCallId: id, toolName: tool.name };
+      if (tool.isOver !== true) return yield { type: "tool-input-available", ...about, input: tool.input };
+      yield { type: "tool-input-start", ...about }; // Follows U3.
+      return yield { type: "tool-input-delta", toolCallId: id, inputTextDelta: JSON.stringify(tool.input) };
+    }
     const input = { question: text, ...(choices === undefined ? {} : { choices }), ...(schema === undefined ? {} : { schema }) };
     yield { type: "tool-input-available", toolCallId: id, toolName: ASK, input };
+  }
+
+  private *add(chunk: UIMessageChunk): Generator<UIMessageChunk> {
+    yield* this.endText();
+    this.kept.push(chunk);
+    yield chunk;
+  }
+
+  /** Writes the page's step again, with this text. */
+  private *reset(text: string): Generator<UIMessageChunk> {
+    this.text = undefined;
+    this.thought = undefined;
+    this.now = "";
+    yield { type: "reset-step" };
+    yield* this.kept;
+    yield* this.think(this.thoughts);
+    yield* this.say(text);
+  }
+
+  private *reason({ at, text }: ReasoningPart): Generator<UIMessageChunk> {
+    const goesOn = at === this.thoughts.length;
+    this.thoughts = this.thoughts.slice(0, at) + text;
+    yield* goesOn ? this.think(text) : this.reset(this.now);
+  }
+
+  private *think(text: string): Generator<UIMessageChunk> {
+    if (text === "") return;
+    if (this.thought === undefined) {
+      yield* this.endText();
+      this.thought = `reasoning-${this.step}-${this.thoughts.length - text.length}`;
+      yield { type: "reasoning-start", id: this.thought };
+    }
+    yield { type: "reasoning-delta", id: this.thought, delta: text };
   }
 
   private *say(text: string): Generator<UIMessageChunk> {
     if (text === "") return;
     if (this.text === undefined) {
+      yield* this.endText();
       this.text = `text-${++this.texts}`;
       yield { type: "text-start", id: this.text };
     }
@@ -96,7 +161,10 @@ export class UiChunks {
     yield { type: "text-delta", id: this.text, delta: text };
   }
 
+  /** Ends a thought too. */
   private *endText(): Generator<UIMessageChunk> {
+    if (this.thought !== undefined) yield { type: "reasoning-end", id: this.thought };
+    this.thought = undefined;
     if (this.text !== undefined) yield { type: "text-end", id: this.text };
     this.text = undefined;
   }
@@ -107,11 +175,13 @@ export class UiChunks {
     yield* this.endText();
     this.before += this.now;
     this.now = "";
+    this.thoughts = "";
+    this.kept = [];
     yield { type: "finish-step" };
     yield { type: "start-step" };
   }
 
-  private *end(part: Extract<Part, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
+  private *end(part: Extract<AnyPart, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
     yield* this.endText();
     for (const file of part.type === "end" ? (part.files ?? []) : []) yield { type: "data-file", id: file.id, data: file };
     yield { type: "finish-step" };
@@ -122,4 +192,15 @@ export class UiChunks {
     else if (part.status === "cancelled") yield { type: "abort", reason: part.error?.message ?? "the task was cancelled" };
     else yield { type: "error", errorText: part.error?.message ?? `The task has ended: ${part.status}.` };
   }
+}
+
+function sourceChunk({ id: sourceId, url, title, mediaType = "", filename }: SourcePart): UIMessageChunk {
+  if (url !== undefined) return { type: "source-url", sourceId, url, ...(title === undefined ? {} : { title }) };
+  return { type: "source-document", sourceId, mediaType, title: title ?? "", ...(filename === undefined ? {} : { filename }) };
+}
+
+function pageResult({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
+  const given = typeof answer === "object" && answer !== null ? answer : {};
+  if ("output" in given) return { type: "tool-output-available", toolCallId, output: given["output"] };
+  return { type: "tool-output-error", toolCallId, errorText: "error" in given ? String(given["error"]) : "The page has not answered." };
 }

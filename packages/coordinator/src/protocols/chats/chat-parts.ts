@@ -1,5 +1,5 @@
 /** The parts of a task as one request of a chat gets them. */
-import type { Part } from "@triad/protocol";
+import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/usage.ts";
 import { type PartPorts, partsOf } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
@@ -7,7 +7,7 @@ import type { ChatTask } from "./chats.ts";
 import { seenIn, withoutRepetition } from "./without-repetition.ts";
 
 /** A notice is a step of its own before the first, so that no failed attempt takes it back. */
-export function* noticeParts(notice: string | undefined): Generator<Part> {
+export function* noticeParts(notice: string | undefined): Generator<AnyPart> {
   if (notice === undefined) return;
   yield { type: "text", step: 0, text: `${notice}\n\n` };
   yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
@@ -19,7 +19,7 @@ export async function* chatParts(
   taken: ChatTask,
   said: readonly Said[],
   signal: AbortSignal,
-): AsyncGenerator<Part, void> {
+): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
   yield* noticeParts(notice);
   const parts = partsOf(task, ports, signal);

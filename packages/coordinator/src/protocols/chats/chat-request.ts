@@ -43,6 +43,8 @@ export interface ChatRequest {
   readonly idempotencyKey?: string | undefined;
   /** The client says that it repeats an earlier request. */
   readonly repeats: boolean;
+  /** The client can run the tools that have no `execute`. */
+  readonly hasPage?: boolean;
   /** The response that this request follows, if the client names one, and how many answers its task had then. */
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
   /** Where its task stands, if the chat is stored. */

@@ -234,7 +234,7 @@ export class ChatMessage {
     };
     const { place } = this.request;
     const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }), ...(place === undefined ? {} : { place }) };
-    const task = await this.session.open(order, sender, usersMessages(history, observations, attached));
+    const task = await this.session.open(order, sender, usersMessages(history, observations, attached), this.request.hasPage);
     if (task !== follows) await noteOpener(this.ports, caller, task);
     return task;
   }

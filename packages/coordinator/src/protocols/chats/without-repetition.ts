@@ -2,7 +2,7 @@
  * After an answer, a step starts again and emits its text again. The log lacks what `turn.emit` sent before the question, so that text looks new. But the client
  * has sent the chat along, and the paragraphs that it shows already are not sent twice.
  */
-import type { Part } from "@triad/protocol";
+import type { AnyPart } from "@triad/protocol";
 import { ShownStep } from "../parts/shown-text.ts";
 import type { Said } from "./chat-request.ts";
 
@@ -14,10 +14,10 @@ export function seenIn(said: readonly Said[], input: string | undefined): readon
 }
 
 export async function* withoutRepetition(
-  parts: AsyncIterable<Part>,
+  parts: AsyncIterable<AnyPart>,
   answered: string,
   seen: readonly string[],
-): AsyncGenerator<Part, void> {
+): AsyncGenerator<AnyPart, void> {
   let unused = seen;
   let text = "";
   /** In the step that asked, after the answer: its text up to the answer, and what the reader has been given. */

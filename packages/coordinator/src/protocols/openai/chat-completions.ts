@@ -1,10 +1,10 @@
 /**
- * POST /v1/chat/completions. The answer is text alone. Tool calls of agents are not shown, because clients would execute them. A question to a person is the
+ * POST /v1/chat/completions. The answer is text, with its sources and thoughts. Tool calls of agents are not shown, because clients would execute them. A question to a person is the
  * text of an answer, and the next message of the chat answers it.
  */
-import type { Part, Usage } from "@triad/protocol";
+import type { AnyPart, SourcePart, Usage } from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
-import { type AnswerEnd, type AnswerParts, Appended, cutBy } from "./shown-answer.ts";
+import { type AnswerEnd, type AnswerParts, Appended, citationOf, cutBy, endsText } from "./shown-answer.ts";
 
 export interface About {
   readonly id: string;
@@ -26,14 +26,22 @@ const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits"
 
 /** The whole answer. Undefined if the client has gone. */
 export async function completion(parts: AnswerParts, { id, model, created }: About, notice?: string): Promise<object | undefined> {
+  const sources: SourcePart[] = [];
+  const thoughts = new Appended();
+  let thought = "";
   let next = await parts.next();
-  while (next.done !== true) next = await parts.next();
+  for (; next.done !== true; next = await parts.next()) {
+    if (next.value.type === "source") sources.push(next.value);
+    thought += thoughtBy(next.value, thoughts);
+  }
   const end = next.value;
   if (end === undefined) return undefined;
   const content = [...(notice === undefined ? [] : [notice]), ...(end.type === "end" ? [end.output] : questionsOf(end))].join("\n\n");
+  const more = { ...annotationsOf(sources, content.length), ...(thought === "" ? {} : { reasoning_content: thought }) };
+  const message = { role: "assistant", content, refusal: refusalOf(end), ...more };
   return {
     ...{ id, object: "chat.completion", created, model },
-    choices: [{ index: 0, message: { role: "assistant", content, refusal: refusalOf(end) }, logprobs: null, finish_reason: reasonOf(end) }],
+    choices: [{ index: 0, message, logprobs: null, finish_reason: reasonOf(end) }],
     usage: usageOf(end.usage),
   };
 }
@@ -50,13 +58,16 @@ export async function* completionChunks(
   });
   const delta = (fields: object, reason: string | null = null): object =>
     chunk([{ index: 0, delta: fields, logprobs: null, finish_reason: reason }]);
-  const shown = new Appended();
+  const [shown, thoughts] = [new Appended(), new Appended()];
   try {
     yield delta({ role: "assistant", content: "" });
     let next = await parts.next();
     for (; next.done !== true; next = await parts.next()) {
       const text = appendedBy(next.value, shown);
       if (text !== "") yield delta({ content: text });
+      const thought = thoughtBy(next.value, thoughts);
+      if (thought !== "") yield delta({ reasoning_content: thought });
+      if (next.value.type === "source" && next.value.url !== undefined) yield delta(annotationsOf([next.value], shown.length));
     }
     const end = next.value;
     if (end === undefined) return;
@@ -73,8 +84,19 @@ export async function* completionChunks(
 }
 
 /** Text that has become void stays on the screen. What counts instead follows as a paragraph of its own. */
-function appendedBy(part: Part, shown: Appended): string {
+function appendedBy(part: AnyPart, shown: Appended): string {
   if (part.type === "text") return shown.add(part.text);
-  shown.breakHere();
+  if (endsText(part)) shown.breakHere();
   return part.type === "void" && part.kept !== "" ? shown.add(part.kept) : "";
+}
+
+function thoughtBy(part: AnyPart, shown: Appended): string {
+  if (part.type !== "reasoning" || part.text === "") return "";
+  if (part.at === 0) shown.breakHere();
+  return shown.add(part.text);
+}
+
+function annotationsOf(sources: readonly SourcePart[], at: number): object {
+  const annotations = sources.flatMap((source) => citationOf(source, at)).map((one) => ({ type: "url_citation", url_citation: one }));
+  return annotations.length === 0 ? {} : { annotations };
 }

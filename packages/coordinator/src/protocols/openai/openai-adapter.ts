@@ -1,7 +1,7 @@
 /** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
 
-import type { Part } from "@triad/protocol";
-import { isId, TriadError } from "@triad/protocol";
+import { buffer } from "node:stream/consumers";
+import { type AnyPart, type FileView, isId, TriadError } from "@triad/protocol";
 import { mayAsk } from "../../api/access/chat-rules.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -23,6 +23,8 @@ import { type AnswerParts, answerParts } from "./shown-answer.ts";
 /** Agents shown by GET /v1/models. */
 const MODELS_MAX = 1_000;
 const RESPONSE_ID = /^resp_(.+?)(?:~(\d+))?$/;
+/** A response holds the bytes of its pictures. */
+const PICTURE_BYTES_MAX = 10 * 1024 * 1024;
 const MS_PER_SECOND = 1_000;
 
 export function openAiAdapter(ports: AdapterPorts): ProtocolAdapter {
@@ -76,10 +78,17 @@ class OpenAiAdapter {
       // A task has a response for each question, and one for its end.
       const answers = answered === undefined ? 0 : answersTo(this.ports.state, this.ports.reads.found(task)).length;
       const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
-      const response = new Response({ ...this.about(id, asked), previous: typeof previous === "string" ? previous : null });
+      const about = { ...this.about(id, asked), previous: typeof previous === "string" ? previous : null };
+      const response = new Response(about, (file) => this.pictureOf(file, call));
       const events = response.events(parts, (texts) => keepResponse(this.ports, task, answers, texts));
       return asked.stream ? numbered(events) : lastResponse(events);
     });
+  }
+
+  private async pictureOf({ id, type }: FileView, { request }: AdapterCall): Promise<string | undefined> {
+    const file = (await this.ports.reads.current()).file(id, request.caller);
+    if (file === undefined || !/^image\/(?:png|jpeg|webp)$/.test(type) || file.bytes > PICTURE_BYTES_MAX) return undefined;
+    return (await buffer(await this.ports.files.read(file))).toString("base64");
   }
 
   private about(id: string, { model }: Asked): About {
@@ -111,7 +120,7 @@ class OpenAiAdapter {
   }
 
   /** An answer that does not fit is answered with the complaint, and the question again. */
-  private async *partsOf(task: ChatTask, said: readonly Said[], signal: AbortSignal): AsyncGenerator<Part, void> {
+  private async *partsOf(task: ChatTask, said: readonly Said[], signal: AbortSignal): AsyncGenerator<AnyPart, void> {
     const { complaint } = task;
     for await (const part of chatParts(this.ports, task, said, signal)) {
       if (complaint !== undefined && part.type === "question") yield { ...part, text: `${complaint}\n\n${part.text}` };

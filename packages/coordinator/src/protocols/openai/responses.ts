@@ -1,17 +1,17 @@
 /**
- * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named `triad`, which clients show but don't execute. A message whose
+ * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named `triad`, which clients show but don't execute. Thoughts, sources and pictures have their own forms. A message whose
  * text became void is missing in the final response.
  */
-import type { CallPart, Json, Part, ResultPart, Usage } from "@triad/protocol";
+import type { AnyPart, CallPart, FileView, Json, ResultPart, SourcePart, Usage } from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
 import type { About } from "./chat-completions.ts";
 import { TaskFailed } from "./errors.ts";
-import { type AnswerEnd, type AnswerParts, cutBy } from "./shown-answer.ts";
+import { type AnswerEnd, type AnswerParts, citationOf, cutBy, endsText } from "./shown-answer.ts";
 
 interface TextContent {
   readonly type: "output_text";
   readonly text: string;
-  readonly annotations: readonly [];
+  readonly annotations: readonly object[];
   readonly logprobs: readonly [];
 }
 interface MessageItem {
@@ -32,7 +32,12 @@ interface CallItem {
   readonly error: string | null;
   readonly approval_request_id: null;
 }
-type Item = MessageItem | CallItem;
+interface OtherItem {
+  readonly type: "reasoning" | "image_generation_call";
+  readonly id: string;
+  readonly [field: string]: unknown;
+}
+type Item = MessageItem | CallItem | OtherItem;
 /** An event of the stream. Its number is added later. */
 export interface ResponseEvent {
   readonly type: string;
@@ -46,7 +51,12 @@ const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
   output_tokens_details: { reasoning_tokens: 0 },
   total_tokens: tokensIn + tokensOut,
 });
-const contentOf = (text: string): TextContent => ({ type: "output_text", text, annotations: [], logprobs: [] });
+const contentOf = (text: string, annotations: readonly object[] = []): TextContent => ({
+  type: "output_text",
+  text,
+  annotations,
+  logprobs: [],
+});
 const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : JSON.stringify(value ?? null));
 
 export class Response {
@@ -54,9 +64,15 @@ export class Response {
   private readonly items: (Item | undefined)[] = [];
   /** The message that is being written. */
   private message: { readonly index: number; readonly id: string; text: string } | undefined;
+  private thought: { readonly index: number; readonly id: string; text: string } | undefined;
+  /** They go with the next message that ends. */
+  private readonly sources: SourcePart[] = [];
+  private readonly pictureOf: (file: FileView) => Promise<string | undefined>;
 
-  constructor(about: About & { readonly previous: string | null }) {
+  /** @param pictureOf the bytes of a picture as base64. Undefined for any other file */
+  constructor(about: About & { readonly previous: string | null }, pictureOf: (file: FileView) => Promise<string | undefined>) {
     this.about = about;
+    this.pictureOf = pictureOf;
   }
 
   /** Every event up to the end. The last one has the whole response. @param beforeQuestion gets the texts of a response that ends with a question */
@@ -71,6 +87,7 @@ export class Response {
         yield* this.close();
         await beforeQuestion(this.items.flatMap((item) => (item?.type === "message" ? item.content.map(({ text }) => text) : [])));
       }
+      if (next.value.type === "end") yield* this.pictures(next.value.files ?? []);
       yield* this.finish(next.value);
     } catch (error) {
       if (!(error instanceof TaskFailed)) throw error;
@@ -98,21 +115,67 @@ export class Response {
     yield { type: `response.${status}`, response };
   }
 
-  private *take(part: Part): Generator<ResponseEvent> {
+  private *take(part: AnyPart): Generator<ResponseEvent> {
     if (part.type === "text") yield* this.write(part.text);
+    else if (part.type === "reasoning") yield* this.think(part.text);
+    else if (part.type === "source") this.sources.push(part);
     else if (part.type === "void") {
       const index = this.message?.index;
       yield* this.close("incomplete");
       if (index !== undefined) this.items[index] = undefined;
       if (part.kept !== "") yield* this.write(part.kept);
-    } else {
+    } else if (endsText(part)) {
       yield* this.close();
       if (part.type === "call") yield* this.call(part);
       else if (part.type === "result") yield* this.result(part);
     }
   }
 
+  private async *pictures(files: readonly FileView[]): AsyncGenerator<ResponseEvent> {
+    for (const file of files) {
+      const result = await this.pictureOf(file);
+      if (result === undefined) continue;
+      yield* this.close();
+      const index = this.items.length;
+      const item: OtherItem = { type: "image_generation_call", id: `ig_${this.about.id}_${index}`, status: "completed", result };
+      this.items.push(item);
+      yield { type: "response.output_item.added", output_index: index, item: { ...item, status: "in_progress", result: null } };
+      yield { type: "response.output_item.done", output_index: index, item };
+    }
+  }
+
+  private *think(text: string): Generator<ResponseEvent> {
+    if (text === "") return;
+    const isNew = this.thought === undefined;
+    if (isNew) yield* this.close();
+    this.thought ??= { index: this.items.length, id: `rs_${this.about.id}_${this.items.length}`, text: "" };
+    const { id, index } = this.thought;
+    const place = { item_id: id, output_index: index, summary_index: 0 };
+    if (isNew) {
+      this.items.push({ type: "reasoning", id, summary: [] });
+      yield { type: "response.output_item.added", output_index: index, item: this.items[index] };
+      yield { type: "response.reasoning_summary_part.added", ...place, part: { type: "summary_text", text: "" } };
+    }
+    this.thought.text += text;
+    yield { type: "response.reasoning_summary_text.delta", ...place, delta: text };
+  }
+
+  private *endThought(): Generator<ResponseEvent> {
+    if (this.thought === undefined) return;
+    const { id, index, text } = this.thought;
+    const [place, part] = [
+      { item_id: id, output_index: index, summary_index: 0 },
+      { type: "summary_text", text },
+    ];
+    this.items[index] = { type: "reasoning", id, summary: [part] };
+    this.thought = undefined;
+    yield { type: "response.reasoning_summary_text.done", ...place, text };
+    yield { type: "response.reasoning_summary_part.done", ...place, part };
+    yield { type: "response.output_item.done", output_index: index, item: this.items[index] };
+  }
+
   private *write(text: string): Generator<ResponseEvent> {
+    yield* this.endThought();
     if (this.message === undefined) {
       const index = this.items.length;
       this.message = { index, id: `msg_${this.about.id}_${index}`, text: "" };
@@ -134,9 +197,15 @@ export class Response {
   }
 
   private *close(status: "completed" | "incomplete" = "completed"): Generator<ResponseEvent> {
+    yield* this.endThought();
     if (this.message === undefined) return;
     const { index, text } = this.message;
-    const part = contentOf(text);
+    const annotations = this.sources
+      .splice(0)
+      .flatMap((source) => citationOf(source, text.length).map((one) => ({ type: "url_citation", ...one })));
+    for (const [at, annotation] of annotations.entries())
+      yield { type: "response.output_text.annotation.added", ...this.place, annotation_index: at, annotation };
+    const part = contentOf(text, annotations);
     const item = this.messageItem(status, [part]);
     this.items[index] = item;
     yield { type: "response.output_text.done", ...this.place, text, logprobs: [] };

@@ -1,17 +1,17 @@
 /** What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and questions as text. */
-import type { Part, QuestionPart, TaskEnds, Usage, WaitsPart } from "@triad/protocol";
+import type { AnyPart, QuestionPart, SourcePart, TaskEnds, Usage, WaitsPart } from "@triad/protocol";
 import { added, NO_USAGE } from "../../rules/state/usage.ts";
 import { TaskFailed } from "./errors.ts";
 
 export type AnswerEnd = (WaitsPart & { readonly questions: readonly QuestionPart[] }) | TaskEnds;
-export type AnswerParts = AsyncGenerator<Part, AnswerEnd | undefined>;
+export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
 
 /**
  * The parts up to the end of the task, or until it waits for a person. Returns that end, or nothing if the reader has gone.
  * @param answered if the request answered a question, only what came after it
  * @throws TaskFailed
  */
-export async function* answerParts(parts: AsyncIterable<Part>, answered?: string): AnswerParts {
+export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: string): AnswerParts {
   const open = new Map<string, QuestionPart>();
   let isOurs = answered === undefined;
   let before = NO_USAGE;
@@ -48,6 +48,13 @@ const without = (all: Usage, before: Usage): Usage => ({
   costUsd: Math.max(0, all.costUsd - before.costUsd),
 });
 
+/** Whether the text after this part is a paragraph, or a message, of its own. */
+export const endsText = ({ type }: AnyPart): boolean => !["text", "reasoning", "source", "data", "progress", "called"].includes(type);
+
+/** OpenAI has a form only for pages. Which words they support is not known, so a citation stands at the end of the text. */
+export const citationOf = ({ url, title = "" }: SourcePart, at: number): readonly object[] =>
+  url === undefined ? [] : [{ url, title, start_index: at, end_index: at }];
+
 /** Joins texts for clients that can only append. Paragraphs are kept apart. */
 export class Appended {
   private text = "";
@@ -56,6 +63,10 @@ export class Appended {
   /** The next text is a paragraph of its own. */
   breakHere(): void {
     this.isApart = this.text !== "";
+  }
+
+  get length(): number {
+    return this.text.length;
   }
 
   /** Returns what to append. */

@@ -1,33 +1,52 @@
 /**
- * The text that a running start of a step has emitted so far. A worker numbers its live events. Who comes late, or misses one, asks the worker to repeat them.
+ * What a running start of a step has emitted so far. A worker numbers its live events. Who comes late, or misses one, asks the worker to repeat them.
  *
  * - The text ends before the first event that is missing.
  * - An event counts once this coordinator has applied the effects that came before it. So text and tool calls keep their order.
  */
-import type { LiveEvent } from "@triad/protocol";
+import { type LiveEvent, type LivePart, parsedJson } from "@triad/protocol";
 
 interface Piece {
   readonly from: number;
   readonly n: number;
   readonly text: string;
   readonly after: number;
+  readonly of?: "thoughts" | "parts";
 }
+
+export interface Emitted {
+  readonly fence: number;
+  readonly text: string;
+  readonly thoughts: string;
+  readonly parts: readonly LivePart[];
+}
+
+interface Joined {
+  count: number;
+  text: string;
+  thoughts: string;
+  readonly parts: LivePart[];
+  /** The beginning of the next part. */
+  line: string;
+}
+
+const nothing = (): Joined => ({ count: 0, text: "", thoughts: "", parts: [], line: "" });
 
 export class LiveText {
   readonly fence: number;
   /** In order and without gaps, from the first event on. */
   private readonly pieces: Piece[] = [];
   private early: Piece[] = [];
-  /** The text of the first pieces, so that a new one does not join all of them again. */
-  private joined = { count: 0, text: "" };
+  /** The texts of the first pieces, so that a new one does not join all of them again. */
+  private joined = nothing();
 
   constructor(fence: number) {
     this.fence = fence;
   }
 
   /** @returns whether an earlier event is missing */
-  add({ n, from = n, text, after = 0 }: LiveEvent): boolean {
-    this.early.push({ from, n, text, after });
+  add({ n, from = n, text, after = 0, beside }: LiveEvent): boolean {
+    this.early.push({ from, n, text, after, ...beside });
     this.early.sort((a, b) => a.from - b.from || b.n - a.n);
     const waiting: Piece[] = [];
     for (const piece of this.early) {
@@ -39,11 +58,10 @@ export class LiveText {
   }
 
   /** @param known the number of the latest effect that is applied here. It never falls */
-  upTo(known: number): string {
+  upTo(known: number): Emitted {
     const { pieces, joined } = this;
-    for (let piece = pieces[joined.count]; piece !== undefined && piece.after <= known; piece = pieces[++joined.count])
-      joined.text += piece.text;
-    return joined.text;
+    for (let piece = pieces[joined.count]; piece !== undefined && piece.after <= known; piece = pieces[++joined.count]) join(joined, piece);
+    return { ...joined, fence: this.fence };
   }
 
   private get next(): number {
@@ -53,7 +71,21 @@ export class LiveText {
   /** A repetition may begin before the latest pieces and end after them. It then takes their place. */
   private take(piece: Piece): void {
     while ((this.pieces.at(-1)?.from ?? -1) >= piece.from) this.pieces.pop();
-    if (this.pieces.length < this.joined.count) this.joined = { count: 0, text: "" };
+    if (this.pieces.length < this.joined.count) this.joined = nothing();
     this.pieces.push(piece);
+  }
+}
+
+function join(joined: Joined, { of, text }: Piece): void {
+  if (of === "thoughts") joined.thoughts += text;
+  else if (of === undefined) joined.text += text;
+  else {
+    const [end = "", ...lines] = text.split("\n");
+    joined.line += end;
+    for (const next of lines) {
+      const part = parsedJson(joined.line);
+      if (typeof part === "object" && part !== null) joined.parts.push(part as LivePart);
+      joined.line = next;
+    }
   }
 }

@@ -1,5 +1,5 @@
 /** GET /v1/tasks/:id/parts: the parts as they are, for programs with a display of their own. */
-import type { Part } from "@triad/protocol";
+import type { AnyPart, Part } from "@triad/protocol";
 import { sendError } from "../../api/http/error-answers.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -10,13 +10,20 @@ import { partsOf } from "./task-parts.ts";
 
 export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
   const streamTaskParts = async (call: AdapterCall): Promise<void> => {
-    const { caller, params } = call.request;
+    const { caller, params, query } = call.request;
     const { id } = await new Session(ports, caller).find((params as { readonly id: string }).id);
-    await sendEvents(call, named(partsOf(id, ports, call.signal)));
+    const { all } = query as { readonly all?: unknown };
+    await sendEvents(call, named(partsOf(id, ports, call.signal), all === "true"));
   };
   return { operations: { streamTaskParts }, sendError };
 }
 
-async function* named(parts: AsyncIterable<Part>): AsyncGenerator<StreamEvent, void> {
-  for await (const part of parts) yield { event: part.type, data: part };
+/** A reader that has not asked for all may know only these types. */
+const BASIC: Readonly<Record<Part["type"], true>> = {
+  ...{ step: true, text: true, void: true, call: true, result: true },
+  ...{ question: true, answer: true, stepEnd: true, waits: true, end: true },
+};
+
+async function* named(parts: AsyncIterable<AnyPart>, isAll: boolean): AsyncGenerator<StreamEvent, void> {
+  for await (const part of parts) if (isAll || part.type in BASIC) yield { event: part.type, data: part };
 }

@@ -4,12 +4,18 @@
  * A step may begin several times, and then repeats its text. So new text is compared with what the reader has: what is equal is skipped, and text is taken
  * back only from the first difference on.
  */
-import type { AnswerPart, CallPart, Part, QuestionPart, ResultPart } from "@triad/protocol";
+import type { AnyPart } from "@triad/protocol";
 
 /** What happened in a step beside its text. */
-export type Happening = CallPart | ResultPart | QuestionPart | AnswerPart;
-/** Texts and happenings in order. */
-export type Scene = readonly (string | Happening)[];
+export type Happening = Extract<AnyPart, { readonly id: string }>;
+/** The thoughts of the step's model from their beginning. `isWhole`: any more that a reader has are void. */
+interface Thoughts {
+  readonly type: "thoughts";
+  readonly text: string;
+  readonly isWhole: boolean;
+}
+/** Texts, thoughts and happenings in order. */
+export type Scene = readonly (string | Thoughts | Happening)[];
 
 /** Puts what the running start has emitted into the recorded scene. @param live may lack its end, or texts that are recorded already */
 export function withLive(recorded: Scene, live: string): Scene {
@@ -36,7 +42,12 @@ function overlap(text: string, next: string): number {
 export function withOutput(scene: Scene, output: string): Scene {
   const all = scene.filter((item) => typeof item === "string").join("");
   if (all.trimEnd().endsWith(output.trimEnd())) return scene;
-  const last = scene.slice(scene.findLastIndex((item) => typeof item !== "string") + 1).join("");
+  const endsText = (item: Scene[number]): boolean =>
+    typeof item !== "string" && ["call", "result", "question", "answer"].includes(item.type);
+  const last = scene
+    .slice(scene.findLastIndex(endsText) + 1)
+    .filter((item) => typeof item === "string")
+    .join("");
   if (output.startsWith(last)) return [...scene, output.slice(last.length)];
   return [...scene, `${/\s$/.test(last) ? "" : "\n\n"}${output}`];
 }
@@ -44,6 +55,7 @@ export function withOutput(scene: Scene, output: string): Scene {
 export class ShownStep {
   private readonly step: number;
   private text: string;
+  private thoughts = "";
   private readonly told = new Set<string>();
 
   /** @param text what the reader has already */
@@ -53,13 +65,14 @@ export class ShownStep {
   }
 
   /** @param isOver no more text will come, so whatever the scene lacks is void */
-  *next(scene: Scene, isOver: boolean): Generator<Part> {
+  *next(scene: Scene, isOver: boolean): Generator<AnyPart> {
     let at = 0;
     for (const item of scene) {
       if (typeof item === "string") {
         yield* this.say(item, at);
         at += item.length;
-      } else if (!this.told.has(`${item.type} ${item.id}`)) {
+      } else if (item.type === "thoughts") yield* this.think(item);
+      else if (this.isNew(item)) {
         this.told.add(`${item.type} ${item.id}`);
         yield item;
       }
@@ -67,7 +80,19 @@ export class ShownStep {
     if (isOver && at < this.text.length) yield this.takeBack(at);
   }
 
-  private *say(text: string, at: number): Generator<Part> {
+  /** Progress that comes late must not take the place of the result. */
+  private isNew(item: Happening): boolean {
+    return !this.told.has(`${item.type} ${item.id}`) && !(item.type === "progress" && this.told.has(`result ${item.call}`));
+  }
+
+  private *think({ text, isWhole }: Thoughts): Generator<AnyPart> {
+    const at = sameLength(this.thoughts, 0, text);
+    if (at === text.length && !(isWhole && at < this.thoughts.length)) return;
+    this.thoughts = text;
+    yield { type: "reasoning", step: this.step, at, text: text.slice(at) };
+  }
+
+  private *say(text: string, at: number): Generator<AnyPart> {
     const same = sameLength(this.text, at, text);
     if (same === text.length) return;
     if (at + same < this.text.length) yield this.takeBack(at + same);
@@ -75,7 +100,7 @@ export class ShownStep {
     yield { type: "text", step: this.step, text: text.slice(same) };
   }
 
-  private takeBack(length: number): Part {
+  private takeBack(length: number): AnyPart {
     this.text = this.text.slice(0, length);
     return { type: "void", step: this.step, kept: this.text };
   }

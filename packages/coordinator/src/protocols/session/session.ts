@@ -1,11 +1,11 @@
 /** What every protocol adapter does with tasks for one caller. The caller's rights, its space and what its person owns are checked here, so that no adapter has its own rules. */
 import {
+  type AnyPart,
   type ClientProtocol,
   type EarlierMessage,
   encodeCanonical,
   isId,
   type Json,
-  type Part,
   type RequestSender,
   type Right,
   type TeamManifest,
@@ -107,7 +107,7 @@ export class Session {
    * Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too.
    * @param order the adapter makes its `observations`, so it must check their speakers (`checkSpeakers`)
    */
-  async open(order: SubmitRequest, sender?: RequestSender, history: readonly EarlierMessage[] = []): Promise<string> {
+  async open(order: SubmitRequest, sender?: RequestSender, history: readonly EarlierMessage[] = [], hasPage = false): Promise<string> {
     const { commands, reads, state } = this.ports;
     const refusal = submitRefusal(order);
     if (refusal !== undefined) throw refusal;
@@ -117,7 +117,7 @@ export class Session {
     // A chat that began with another key goes on in its conversation, although that has no owner.
     const followed = caller.user === undefined || sender?.follows === undefined ? undefined : state.task(sender.follows);
     const goesOn = followed !== undefined && followed.conversation === order.conversation && reaches(caller, { task: followed });
-    const from = { space: caller.space, chat: caller.chat, history, ...(sender === undefined ? {} : { sender }) };
+    const from = { space: caller.space, chat: caller.chat, history, hasPage, ...(sender === undefined ? {} : { sender }) };
     const { task } = await commands.submit({ ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) }, from);
     await reads.current();
     return task;
@@ -154,7 +154,7 @@ export class Session {
   }
 
   /** The parts until the task ends or waits for a person. */
-  async *follow(id: string, signal: AbortSignal): AsyncGenerator<Part, void> {
+  async *follow(id: string, signal: AbortSignal): AsyncGenerator<AnyPart, void> {
     for await (const part of partsOf(id, this.ports, signal)) {
       if (part.type === "waits" || part.type === "end") return;
       yield part;

@@ -135,7 +135,8 @@ const ROUTES: readonly AdapterRoute[] = [
   {
     ...{ adapter: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
     forUsers: true,
-    summary: "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers.",
+    summary:
+      "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds thoughts, sources, data, progress and the steps of called agents.",
   },
 ];
 

@@ -1,0 +1,55 @@
+/** The connections of one thread that outlast their steps. One ends when it has been idle for too long, or when there are too many. */
+import type { McpConnection } from "./mcp-connection.ts";
+
+/** Idle ones beyond these numbers end, the oldest first. A command may be a whole browser. */
+const IDLE_MAX = { command: 32, url: 512 } as const;
+
+export interface Lasting {
+  readonly connection: McpConnection;
+  /** The id of the session that this thread has last recorded. */
+  noted?: string;
+}
+
+interface Kept extends Lasting {
+  readonly kind: keyof typeof IDLE_MAX;
+  users: number;
+  timer?: NodeJS.Timeout;
+  end?: () => void;
+}
+
+const ofCluster = new WeakMap<object, LastingSessions>();
+
+export class LastingSessions {
+  /** The one that was used last comes last. */
+  private readonly kept = new Map<string, Kept>();
+
+  /** Tests and replays run several clusters in one thread, whose conversations may have equal ids. */
+  static of(cluster: object): LastingSessions {
+    const found = ofCluster.get(cluster) ?? new LastingSessions();
+    ofCluster.set(cluster, found);
+    return found;
+  }
+
+  take(key: string, kind: Kept["kind"], connect: () => McpConnection): Lasting {
+    const one = this.kept.get(key) ?? { connection: connect(), kind, users: 0 };
+    this.kept.delete(key);
+    this.kept.set(key, one);
+    clearTimeout(one.timer);
+    one.users++;
+    return one;
+  }
+
+  /** @param failed gets the error if the connection can't be closed cleanly */
+  giveBack(key: string, idleMs: number, failed: (error: unknown) => void): void {
+    const one = this.kept.get(key);
+    if (one === undefined || --one.users > 0) return;
+    one.end = () => {
+      clearTimeout(one.timer);
+      this.kept.delete(key);
+      one.connection.close().catch(failed);
+    };
+    one.timer = setTimeout(one.end, idleMs).unref();
+    const idle = [...this.kept.values()].filter(({ kind, users }) => kind === one.kind && users === 0);
+    for (const oldest of idle.slice(0, -IDLE_MAX[one.kind])) oldest.end?.();
+  }
+}

@@ -1,0 +1,65 @@
+/** What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and data for a page. */
+import { type Dispatch, type LivePart, MESSAGES_LEVEL, type ShownData, TriadError } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { ShowOptions } from "../authoring/show-options.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { LiveChannel } from "../ports.ts";
+import { sha256 } from "../sha256.ts";
+import { asJson } from "../tools/tool-call.ts";
+import { EmittedText } from "./emitted-text.ts";
+
+interface Ports {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  isOver(): boolean;
+  effects(): EffectJournal;
+  log(): Logger;
+  send(text: string, event: LiveChannel): void;
+}
+
+/** A guardrail must see an answer before the user does. */
+export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean => holdsText === true && called !== true;
+
+/** A page gets the part `data-NAME`, and these are Triad's own. */
+const TAKEN = ["file", "agent"];
+
+export class LiveOutput {
+  private readonly ports: Ports;
+  private readonly emitted: Partial<Record<LiveChannel, EmittedText>> = {};
+
+  constructor(ports: Ports) {
+    this.ports = ports;
+  }
+
+  /** Coordinators of the previous release know only text. */
+  private get isKnown(): boolean {
+    return (this.ports.dispatch.level ?? 0) >= MESSAGES_LEVEL;
+  }
+
+  emit(delta: string, event: LiveChannel = "delta"): void {
+    const { definition, dispatch, isOver, log, send } = this.ports;
+    if (isOver() || (event !== "parts" && holdsText(definition, dispatch)) || (event !== "delta" && !this.isKnown)) return;
+    this.emitted[event] ??= new EmittedText();
+    const text = this.emitted[event].take(delta, log);
+    if (text !== "") send(text, event);
+  }
+
+  part(part: LivePart): void {
+    this.emit(`${JSON.stringify(part)}\n`, "parts");
+  }
+
+  /** @throws TriadError TRIAD_STEP_INVALID */
+  show(name: string, data: unknown, { id, transient }: ShowOptions): void {
+    if (typeof name !== "string" || !/^[\w.-]{1,64}$/.test(name) || TAKEN.includes(name))
+      throw invalid('the name must have 1 to 64 letters, digits, "_", "." or "-", and can\'t be "file" or "agent"');
+    if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
+    const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
+    if (transient === true) this.part({ type: "data", ...shown });
+    // The record is known by its content, so code that runs again shows nothing twice.
+    else if (this.isKnown)
+      this.ports.effects().note("turn.show", () => shown, { kind: "data", id: sha256(Buffer.from(JSON.stringify(shown))) });
+  }
+}
+
+const invalid = (message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `turn.show: ${message}`);

@@ -1,0 +1,57 @@
+/** The MCP servers that a step uses. */
+import { type Dispatch, withoutLogins } from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { McpServer, Tool } from "../authoring/turn.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { UsedServer } from "../loop/round-ports.ts";
+import type { McpLink } from "../ports.ts";
+import { askForServer } from "../tools/server-question.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+
+interface Ports {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly surroundings: TurnInTeam;
+  effects(): EffectJournal;
+  warn(message: string): void;
+}
+
+const NO_SCOPE =
+  'turn.mcp: no `scope` is named, so the server gets a new session in each round, and forgets what it holds. Pass `scope: "conversation"` to keep the session, or `scope: "step"`';
+
+export class TurnServers {
+  readonly used: UsedServer[] = [];
+  private readonly ports: Ports;
+  private readonly links: McpLink[] = [];
+
+  constructor(ports: Ports) {
+    this.ports = ports;
+  }
+
+  async tools(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
+    const { dispatch, definition, surroundings, effects, warn } = this.ports;
+    const { warned, sdk, memory } = surroundings;
+    const isLoop = definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
+    const link = await sdk.mcp(server, {
+      ...{ cluster: memory, dispatch, tellsOfLoss: isLoop, warn },
+      note: (session) => effects().log.sessions.set(session.key, session),
+      ask: (question) => askForServer(question, effects()),
+    });
+    this.links.push(link);
+    const hasScope = typeof server !== "string" && server.scope !== undefined;
+    if (isLoop && !hasScope && warned.size < warned.add(`${definition.name} ${NO_SCOPE}`).size) warn(NO_SCOPE);
+    const effect = { kind: "listing", name: "mcp", input: { server: link.label }, onDoubt: "sameKey", readOnly: true } as const;
+    const definitions = await effects().run(effect, () => link.definitions());
+    const tools = link.tools(definitions);
+    this.used.push({ tools: Object.keys(tools), ...link.news(definitions) });
+    return tools;
+  }
+
+  /** Called when the step is over. */
+  end(): void {
+    for (const link of this.links.splice(0))
+      link.close().catch((error: unknown) => {
+        this.ports.warn(`the connection to the MCP server ${withoutLogins(link.label)} was not closed cleanly: ${String(error)}`);
+      });
+  }
+}
