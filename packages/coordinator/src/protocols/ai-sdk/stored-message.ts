@@ -125,6 +125,7 @@ class StoredMessage {
       ...names,
       idempotencyKey: said.name,
       repeats: true,
+      hasPage: true,
       place,
     });
   }
