@@ -6,6 +6,7 @@ import { type ScriptedAnswer, type TestConversation, testConversation } from "..
 import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
+import { hasWritten } from "../../packages/coordinator/src/rules/state/owners.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const SECRET = "zygomycosis";
@@ -99,7 +100,7 @@ test.each(["before", "after"])("a summary that is made %s the second user comes 
   expect(JSON.stringify(chat.modelRequests.slice(asked))).not.toContain(SECRET);
 });
 
-function asking(inChat: true | "user"): SmallCluster {
+function asking(inChat: boolean | "user"): SmallCluster {
   const prompt = { template: "{{input:text}}" };
   const desk = defineAgent({
     ...{ name: "desk", prompt },
@@ -130,6 +131,21 @@ test.each([
     diet,
     undefined,
   ]);
+});
+
+test.each([
+  ["staff from outside", { by: "Anna" }, "vegan"],
+  ["a user of the conversation", { by: "bob" }, undefined],
+  ["a user whom a protocol names", { by: "carol", isUser: true }, undefined],
+] as const)("a question outside the chat is answered by %s", async (_who, from, diet) => {
+  const cluster = asking(false);
+  await cluster.settle(cluster.say("c", "Hello.", { user: "bob" }));
+  const task = cluster.say("c", "Ask.", { user: "ada" });
+  await cluster.settle(task);
+  cluster.apply({ type: "EffectResolved", task, n: 1, verdict: { kind: "done", value: '"vegan"' }, request: "r", ...from, assign: [] });
+  await cluster.settle(task);
+  expect([cluster.task(task).output, cluster.facts("c", "ada")["user:diet"]]).toEqual(["vegan", diet]);
+  expect(hasWritten(cluster.state, "c", from.by)).toBe(diet === undefined);
 });
 
 test('a question with `inChat: "user"` waits for its own user', async () => {

@@ -12,7 +12,9 @@ const ANYBODY: CallerIdentity = { who: "", can: ["operate"] };
 export async function learnReader(): Promise<void> {
   if (reader.value !== undefined && reader.value !== ANYBODY) return;
   try {
-    reader.set(await ask<CallerIdentity>("/v1/me"));
+    const me = await ask<CallerIdentity>("/v1/me");
+    if (me.user === undefined) reader.set(me);
+    else keepOut(`The dashboard needs the right "read", which ${me.who} lacks.`);
   } catch (error) {
     const status = error instanceof RequestError ? error.status : 0;
     if (status === 403) keepOut(error instanceof Error ? error.message : "");

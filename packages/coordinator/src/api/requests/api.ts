@@ -15,6 +15,8 @@ export interface AskedEffect {
   readonly questionId?: string;
   /** The person who answers. */
   readonly by?: string;
+  /** See EffectResolved. */
+  readonly isUser?: true;
   /** The sender may answer only a question with `inChat`. */
   readonly onlyInChat?: boolean;
 }

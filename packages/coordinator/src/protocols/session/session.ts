@@ -175,7 +175,7 @@ export class Session {
     const { state } = this.ports;
     const isOthers = state.effect(task, asked, member, n)?.answer?.onlyUser === true && by !== state.task(task)?.user;
     if (!this.mayAnswer(question) || isOthers) this.needs("answer", "Answering this question");
-    const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by }) };
+    const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by, isUser: true as const }) };
     const given = effectBodySchema.safeParse(typeof value === "string" ? { answer: value } : { done: value });
     if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;
     try {

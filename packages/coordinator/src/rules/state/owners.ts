@@ -21,8 +21,13 @@ function addTo({ tx, rehearsal }: Application, list: string, conversation: strin
   tx.put(keys.listing(conversation, list), { list });
 }
 
+const writerList = (user: string, conversation: string): string => keys.written(nameKey(user), spaceOf(conversation));
+
+export const hasWritten = (tx: StateReader, conversation: string, user: string): boolean =>
+  tx.get(writerList(user, conversation) + conversation) !== undefined;
+
 export function noteWriter(app: Application, conversation: string, user: string | undefined): void {
-  if (user !== undefined) addTo(app, keys.written(nameKey(user), spaceOf(conversation)), conversation);
+  if (user !== undefined) addTo(app, writerList(user, conversation), conversation);
 }
 
 /** A task of this user has brought the file into the conversation, or has made it there. */

@@ -4,17 +4,17 @@
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All starts of a step see them as they were at its first start, whatever other conversations set meanwhile. The task keeps a copy when they have changed.
  * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that were deleted meanwhile stay deleted.
- * - U4: Once somebody else has answered a question of a task in the chat, that task changes no fact of its user. Nobody knows which facts follow from the answer.
+ * - U4: Once another user has answered a question of a task, that task changes no fact of its user. Nobody knows which facts follow from the answer.
  */
-import { type FactsDelta, limits, spaceOf, type TaskError } from "@triad/protocol";
+import { type EffectResolved, type FactsDelta, kindOf, limits, spaceOf, type TaskError } from "@triad/protocol";
 import type { Application } from "./application.ts";
 import { withCallers } from "./callers.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { keys } from "./keys.ts";
 import { provenRetention } from "./memory-retention.ts";
-import { noteWriter } from "./owners.ts";
+import { hasWritten, noteWriter } from "./owners.ts";
 import { personOf } from "./person.ts";
-import type { ConversationRecord, TaskRecord } from "./records.ts";
+import type { ConversationRecord, EffectRecord, TaskRecord } from "./records.ts";
 import { listHolder } from "./replaced-facts.ts";
 import type { StateReader } from "./state-reader.ts";
 import { changeUserFacts, type FactChanges, fitsUser, personOfTask, retentionIn, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
@@ -67,9 +67,11 @@ export function userNamesIn(tx: StateReader, task: TaskRecord | undefined, delta
   return retentions.includes(undefined) ? [] : names;
 }
 
-/** This person has answered a question of the task in the chat. */
-export function noteAnswerer(app: Application, asker: TaskRecord, by: string): void {
+/** A user's answer is a message of the conversation. An approval is none, and neither is the answer of staff from outside, whose `by` is only a label. */
+export function noteAnswerer(app: Application, asker: TaskRecord, effect: EffectRecord, { by, isUser }: EffectResolved): void {
+  if (by === undefined || kindOf(effect) !== "question") return;
   const { id, conversation, user = by } = withCallers(app.tx, asker).at(-1) ?? asker;
+  if ((isUser ?? effect.answer?.inChat) === undefined && !hasWritten(app.tx, conversation, by)) return;
   noteWriter(app, conversation, by);
   const task = app.tx.task(id);
   if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true }); // Follows U4.
