@@ -1,4 +1,5 @@
 /** Ada has something in every protocol. A second person then sends every route of /openapi.json, so a new route is tested too. */
+import { chatHandler } from "@triad/client";
 import { runCli } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { ATTEMPTS, makeThings, SECRET, type Things } from "./owners/attempts.ts";
@@ -222,14 +223,32 @@ describe("a person", () => {
   });
 });
 
+const runData = (word: string, user: string) =>
+  runCli(["data", word, "--user", user, "--url", house.url], { cwd: house.folder, env: { TRIAD_API_TOKEN: TOKEN }, timeoutMs: 60_000 });
+
+it("a server needs only `chat` for stored chats with files, and deletion finds all their branches", async () => {
+  const handle = chatHandler({ url: house.url, token: key, user: () => "Zoë", history: "stored" });
+  const say = async (id: string, text: string, more: object = {}, parts: readonly object[] = []): Promise<string> => {
+    const body = JSON.stringify({ id: "c", message: { id, role: "user", parts: [{ type: "text", text }, ...parts] }, ...more });
+    return (
+      await handle(new Request("http://localhost/api/chat", { method: "POST", headers: { "content-type": "application/json" }, body }))
+    ).text();
+  };
+  expect(await say("m1", "Read.", {}, [{ type: "file", url: `data:text/plain;base64,${btoa("a medlar")}` }])).toContain("a medlar");
+  await say("m2", "Keep a sloe");
+  expect(await say("m2", "Keep a plum", { messageId: "m2" })).toContain("Kept a plum");
+  expect(await runData("delete", "Zoë")).toMatchObject({ code: 0 });
+  expect(await (await handle(new Request("http://localhost/api/chat"))).json()).toEqual({ chats: [] });
+  const backup = Buffer.from(await (await house.fetchWith(TOKEN)(`${house.url}/v1/backup`)).arrayBuffer());
+  expect(["medlar", "sloe", "a plum", SECRET].filter((word) => backup.includes(word))).toEqual([SECRET]);
+});
+
 it("export and deletion find somebody who has only answered in another's ticket", async () => {
   await staff.run({ input: "Ask where", user: "staff", conversation: "ticket" });
   const { task } = (await staff.send("POST", "/v1/tasks", { input: "12 Quince Lane", user: "max", conversation: "ticket" })).json;
   await staff.send("GET", `/v1/tasks/${task}?wait=60s`);
-  const run = (word: string) =>
-    runCli(["data", word, "--user", "max", "--url", house.url], { cwd: house.folder, env: { TRIAD_API_TOKEN: TOKEN }, timeoutMs: 60_000 });
-  expect((await run("export")).stdout).toContain("Quince Lane");
-  expect(await run("delete")).toMatchObject({ code: 0, stdout: expect.stringContaining("deleted 1 conversation") });
+  expect((await runData("export", "max")).stdout).toContain("Quince Lane");
+  expect(await runData("delete", "max")).toMatchObject({ code: 0, stdout: expect.stringContaining("deleted 1 conversation") });
   expect((await staff.send("GET", "/v1/conversations/ticket")).status).toBe(404);
   expect((await house.owner.users.get("staff", { space: "acme" })).exchanges.map(({ output }) => output)).not.toContain(
     "Heard 12 Quince Lane",
