@@ -70,6 +70,10 @@ export interface ModelAnswer extends TokenCounts {
   readonly calls?: readonly ToolCall[];
   /** The full answer in the AI SDK's format. Set if the provider sent more than text and calls, such as reasoning or signatures, which it expects back. */
   readonly parts?: Json;
+  /** The model's exact name, if the provider has said it. */
+  readonly answeredBy?: string;
+  /** How many of `tokensOut` were thoughts. */
+  readonly tokensReasoning?: number;
   /** The pages and documents that the model has used. */
   readonly sources?: readonly Json[];
   /** The provider is still at work with its own tools. It goes on when it gets this answer back. */

@@ -2,7 +2,9 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { traceOf as traceOfRequest } from "../../src/api/http/trace-header.ts";
 import { OtlpTraces } from "../../src/api/tracing/otlp-traces.ts";
+import { SpanContent } from "../../src/api/tracing/span-content.ts";
 import { type TraceSpan, taskTrace } from "../../src/api/tracing/task-trace.ts";
 import { samplerOf } from "../../src/api/tracing/trace-sampler.ts";
 import { keys } from "../../src/rules/state/keys.ts";
@@ -67,6 +69,59 @@ describe("a trace", () => {
     expect(task?.attributes).toMatchObject({ "triad.task.refusal": "output" });
     expect(agent).toMatchObject({ name: "invoke_agent alice", attributes: { "triad.first_step": 1, "triad.step": 2 } });
     expect(calls).toMatchObject(["chat first", "chat spare"].map((name) => ({ name, parentId: agent?.spanId })));
+  });
+
+  describe("of a round with a tool", () => {
+    const TRACEPARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    function spansOf(content?: SpanContent, result = "paid 7"): Promise<readonly TraceSpan[]> {
+      const state = new ObservedState();
+      state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
+      const about = { user: "ada", input: "Pay order 7", ...traceOfRequest({ traceparent: TRACEPARENT }) };
+      state.one(openTask("t", { ...about, assign: [pick(state, "t", 1, "alice", "w1")] }), 2_000);
+      const answer = { text: "", calls: [{ id: "c", name: "pay", input: { order: 7 } }], answeredBy: "gpt-5-2025-08-07" };
+      const tokens = { tokensIn: 100, tokensOut: 20, tokensInCached: 80, tokensReasoning: 12 };
+      const effects = [
+        ["generate", { model: "openai:gpt-5", system: "Be brief.", prompt: "Pay order 7" }, { ...answer, ...tokens }],
+        ["tool:pay", { order: 7 }, result],
+      ] as const;
+      for (const [i, [name, input, value]] of effects.entries()) {
+        const place = { task: "t", step: 1, member: 0, fence: fenceOf(state, "t"), n: i + 1 };
+        state.one({ type: "EffectIntended", ...place, name, inputDigest: "x", input: JSON.stringify(input), onDoubt: "sameKey" }, 2_100);
+        state.one({ type: "EffectDone", ...place, outcome: { kind: "returned", value: JSON.stringify(value) } }, 2_100);
+      }
+      state.one(finished(state, "t", { output: "Order 7 is paid." }), 2_200);
+      return taskTrace(state, state.records.get(keys.task("t")) as TaskRecord, async () => "", sha256, content);
+    }
+
+    test("says which model answered, why it stopped, what it used, for whom, and for which request", async () => {
+      const spans = await spansOf();
+      expect(spans[0]?.link).toEqual({ traceId: "4bf92f3577b34da6a3ce929d0e0e4736", spanId: "00f067aa0ba902b7", traceFlags: 1 });
+      expect(spans[2]?.attributes).toMatchObject({
+        ...{ "gen_ai.response.model": "gpt-5-2025-08-07", "gen_ai.response.finish_reasons": ["tool_call"], "user.id": "ada" },
+        ...{ "gen_ai.usage.cache_read.input_tokens": 80, "gen_ai.usage.reasoning.output_tokens": 12 },
+      });
+      expect(JSON.stringify(spans)).not.toMatch(/order|paid|brief/i);
+    });
+
+    test("has the messages and arguments if the operator wants that", async () => {
+      const [task, , chat, tool] = await spansOf(new SpanContent(), "x".repeat(9_000));
+      const json = (span: TraceSpan | undefined, name: string): unknown => JSON.parse(String(span?.attributes[`gen_ai.${name}`]));
+      expect(json(task, "output.messages")).toMatchObject([{ parts: [{ content: "Order 7 is paid." }] }]);
+      expect(json(chat, "system_instructions")).toEqual([{ type: "text", content: "Be brief." }]);
+      expect(json(chat, "input.messages")).toEqual([{ role: "user", parts: [{ type: "text", content: "Pay order 7" }] }]);
+      expect(json(chat, "output.messages")).toEqual([
+        { role: "assistant", parts: [{ type: "tool_call", name: "pay", arguments: { order: 7 } }], finish_reason: "tool_call" },
+      ]);
+      expect(json(tool, "tool.call.arguments")).toEqual({ order: 7 });
+      expect(tool?.attributes["gen_ai.tool.call.result"]).toMatch(/^x{8000}… \[1000 more characters\]$/);
+    });
+
+    test.each(["", "00-xyz", `00-${"0".repeat(32)}-00f067aa0ba902b7-01`, `${TRACEPARENT}0`])(
+      "ignores the traceparent %j",
+      (traceparent) => {
+        expect(traceOfRequest({ traceparent })).toEqual({});
+      },
+    );
   });
 
   test("names the vector of a text by its own operation", async () => {

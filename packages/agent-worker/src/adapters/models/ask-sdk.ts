@@ -79,7 +79,8 @@ function callOf({ toolCallId: id, toolName: name, input, providerMetadata, inval
 const CUT_SHORT: Readonly<Partial<Record<FinishReason, CutShort>>> = { length: "length", "content-filter": "filter" };
 
 function answerOf(result: LanguageModelV4GenerateResult, all: readonly ReadCall[], messages: readonly ModelMessage[]): ModelAnswer {
-  const { content, finishReason, usage } = result;
+  const { content, finishReason, usage, response } = result;
+  const { reasoning: tokensReasoning = 0 } = usage.outputTokens;
   const calls = all.filter(({ providerExecuted }) => providerExecuted !== true);
   const cutShort = CUT_SHORT[finishReason.unified];
   const { total: tokensIn = 0, cacheRead = 0, cacheWrite = 0 } = usage.inputTokens;
@@ -90,6 +91,8 @@ function answerOf(result: LanguageModelV4GenerateResult, all: readonly ReadCall[
     tokensOut: usage.outputTokens.total ?? 0,
     ...(cacheRead === 0 ? {} : { tokensInCached: cacheRead }),
     ...(cacheWrite === 0 ? {} : { tokensInCacheWrite: cacheWrite }),
+    ...(tokensReasoning === 0 ? {} : { tokensReasoning }),
+    ...(response?.modelId ? { answeredBy: response.modelId } : {}),
     ...(calls.length === 0 ? {} : { calls: calls.map(callOf) }),
     ...(cutShort === undefined ? {} : { cutShort }),
     // The SDK reports this reason of Anthropic as `stop`.

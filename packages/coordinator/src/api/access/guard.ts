@@ -42,6 +42,8 @@ export interface Caller {
   readonly key?: string;
   /** When the key or the token expires, in milliseconds since the epoch. */
   readonly until?: number;
+  /** The header of this request, in a protocol other than Triad's own. */
+  readonly traceparent?: string;
 }
 
 export const THE_OWNER: Caller = { who: OWNER, can: ["operate"], space: "" };

@@ -50,7 +50,7 @@ export function allowOrigins(server: FastifyInstance, origins: () => readonly st
       "access-control-allow-methods": "GET, POST, PATCH, DELETE",
       "access-control-allow-headers":
         "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-history, triad-user, triad-purpose, " +
-        "a2a-version, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id",
+        "a2a-version, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id, traceparent, tracestate",
       "access-control-max-age": String(PREFLIGHT_SECONDS),
     });
     return reply.code(204).send();

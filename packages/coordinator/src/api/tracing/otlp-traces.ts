@@ -14,6 +14,9 @@ const KINDS = { internal: SpanKind.INTERNAL, client: SpanKind.CLIENT, server: Sp
 /** Spans in the queue. One task may have thousands, and none should be dropped. */
 const QUEUE_MAX = 65_536;
 
+/** So a request with messages stays within the size that collectors take. */
+const BATCH_MAX = 128;
+
 const PROTOCOL = "http/protobuf";
 
 export class OtlpTraces {
@@ -36,6 +39,7 @@ export class OtlpTraces {
     this.processor = new BatchSpanProcessor({
       exporter: reporting(new OTLPTraceExporter(), warn),
       maxQueueSize: QUEUE_MAX,
+      maxExportBatchSize: BATCH_MAX,
       scheduledDelayMillis: 1_000,
     });
   }
@@ -49,7 +53,7 @@ export class OtlpTraces {
     return this.processor.shutdown().catch(() => undefined);
   }
 
-  private readable({ traceId, spanId, parentId, name, kind, startMs, endMs, attributes, error }: TraceSpan): ReadableSpan {
+  private readable({ traceId, spanId, parentId, name, kind, startMs, endMs, attributes, error, link }: TraceSpan): ReadableSpan {
     const contextOf = (id: string) => ({ traceId, spanId: id, traceFlags: TraceFlags.SAMPLED });
     const last = Math.max(startMs, endMs);
     return {
@@ -62,7 +66,8 @@ export class OtlpTraces {
       duration: hrTimeOf(last - startMs),
       status: error === undefined ? { code: SpanStatusCode.UNSET } : { code: SpanStatusCode.ERROR, message: error },
       attributes: { ...attributes },
-      ...{ links: [], events: [], ended: true, resource: this.resource, instrumentationScope: { name: "triad" } },
+      links: link === undefined ? [] : [{ context: { ...link, isRemote: true } }],
+      ...{ events: [], ended: true, resource: this.resource, instrumentationScope: { name: "triad" } },
       ...{ droppedAttributesCount: 0, droppedEventsCount: 0, droppedLinksCount: 0 },
     };
   }

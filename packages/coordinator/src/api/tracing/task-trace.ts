@@ -5,7 +5,7 @@
  *
  * S1: All ids are derived from the task's id, so sending a trace twice gives the same trace.
  * S2: A called task belongs to the trace of its caller.
- * S3: A trace contains no prompt, answer or input. So it has the codes of errors and what they mean, but not their messages, which may quote an answer.
+ * S3: Without `content`, a trace has no prompt, answer or input. It has the codes of errors and what they mean, but not their messages, which may quote an answer.
  */
 import {
   type AttemptView,
@@ -19,13 +19,16 @@ import {
   TOOL_PREFIX,
 } from "@triad/protocol";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
+import { heardInput } from "../../rules/state/input-records.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
 import { Pace } from "../views/pace.ts";
 import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";
 import { endingOf } from "../views/task-summary.ts";
 import { stepsOf } from "../views/task-view.ts";
+import { type Attributes, answerAttributes } from "./answer-attributes.ts";
 import { modelAttributes, NO_PROVIDER } from "./model-attributes.ts";
+import type { SpanContent } from "./span-content.ts";
 
 export interface TraceSpan {
   readonly traceId: string;
@@ -36,8 +39,10 @@ export interface TraceSpan {
   /** Milliseconds since the epoch. */
   readonly startMs: number;
   readonly endMs: number;
-  readonly attributes: Readonly<Record<string, string | number>>;
+  readonly attributes: Attributes;
   readonly error?: string;
+  /** The span of the request that opened the task. */
+  readonly link?: { readonly traceId: string; readonly spanId: string; readonly traceFlags: number };
 }
 
 const TRACE_ID_LENGTH = 32;
@@ -52,6 +57,7 @@ export async function taskTrace(
   task: TaskRecord,
   readBody: ReadBody,
   sha256: Sha256,
+  content?: SpanContent,
 ): Promise<readonly TraceSpan[]> {
   const digest = (text: string): string => sha256(new TextEncoder().encode(text));
   const traceId = digest(`trace ${rootOf(history, task)}`).slice(0, TRACE_ID_LENGTH);
@@ -60,18 +66,21 @@ export async function taskTrace(
   const pace = new Pace();
   const { refusal, steeredBy } = endingOf(task);
   const failure = failureOf(steeredBy === undefined ? task.error : null);
+  const output = task.status !== "completed" ? undefined : typeof task.output === "string" ? task.output : task.output?.head;
+  const [, linked, span = "", flags = ""] = task.traceparent?.split("-") ?? [];
   const spans: TraceSpan[] = [
     {
       ...{ traceId, spanId: ids("task", task.id), name: "triad.task", kind: "server", startMs: task.openedAt, endMs },
       ...(task.parent === undefined
         ? {}
         : { parentId: ids("effect", task.parent.task, task.parent.step, task.parent.member, task.parent.n) }),
+      ...(linked && { link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) } }),
       attributes: {
+        ...content?.ofTask(heardInput(history.input(task.id)), output),
         "triad.task.id": task.id,
         "triad.task.status": task.status,
         ...(refusal === undefined ? {} : { "triad.task.refusal": refusal }),
         ...(steeredBy === undefined ? {} : { "triad.task.steered_by": steeredBy }),
-        "gen_ai.conversation.id": task.conversation,
         ...usageOf(task.usage),
         ...failure.attributes,
       },
@@ -85,16 +94,17 @@ export async function taskTrace(
     const calls: TraceSpan[] = [];
     let first: StepWork | undefined;
     for (let round = step?.joined?.from ?? n; round <= n; round++) {
-      const work = await stepWork(history, task, round, readBody);
+      const work = await stepWork(history, task, round, readBody, content?.hasRoom);
       first ??= work;
-      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids));
+      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids, content));
       if (pace.took()) await pace.rest();
     }
     if (first === undefined || (step === undefined && first.effects.length + first.failedAttempts.length === 0)) continue;
     spans.push(agentSpan({ task, n, ...first, endMs, traceId }, step, spanId, ids));
     for (const call of calls) spans.push(call);
   }
-  return spans;
+  const about = { "gen_ai.conversation.id": task.conversation, ...(task.user && { "user.id": task.user }) };
+  return spans.map((one) => ({ ...one, attributes: { ...one.attributes, ...about } }));
 }
 
 /** Follows S2. */
@@ -144,7 +154,6 @@ function agentSpan(
       "gen_ai.operation.name": "invoke_agent",
       ...(models[0] === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(models[0])),
       "gen_ai.agent.name": agent,
-      "gen_ai.conversation.id": task.conversation,
       "triad.step": n,
       ...(step?.joined === undefined ? {} : { "triad.first_step": step.joined.from }),
       ...(step === undefined
@@ -161,7 +170,12 @@ function agentSpan(
   };
 }
 
-function workSpans({ task, n, effects, failedAttempts, endMs, traceId }: Worked, parentId: string, ids: Ids): readonly TraceSpan[] {
+function workSpans(
+  { task, n, effects, failedAttempts, endMs, traceId }: Worked,
+  parentId: string,
+  ids: Ids,
+  content?: SpanContent,
+): readonly TraceSpan[] {
   const place = { traceId, parentId };
   return [
     ...failedAttempts.map(({ member, attempt, startedAt, endedAt, worker, error }, k): TraceSpan => {
@@ -178,7 +192,7 @@ function workSpans({ task, n, effects, failedAttempts, endMs, traceId }: Worked,
       };
     }),
     ...effects.flatMap((effect) =>
-      effectSpan(effect, endMs, place, ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n)),
+      effectSpan(effect, endMs, place, ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n), content),
     ),
   ];
 }
@@ -188,6 +202,7 @@ function effectSpan(
   endMs: number,
   place: Pick<TraceSpan, "traceId" | "parentId">,
   spanId: string,
+  content: SpanContent | undefined,
 ): readonly TraceSpan[] {
   const { name, input, startedAt, endedAt, error, usage, answeredBy } = effect;
   const { work, operation } = effectKind(effect);
@@ -211,6 +226,8 @@ function effectSpan(
       attributes: {
         ...(operation === undefined ? {} : { "gen_ai.operation.name": operation }),
         ...called,
+        ...(operation === "chat" ? answerAttributes(effect.output) : {}),
+        ...content?.ofEffect(effect),
         ...(answeredBy === undefined ? {} : { "triad.answered_by": answeredBy }),
         ...failure,
       },

@@ -117,7 +117,14 @@ export class Session {
     // A chat that began with another key goes on in its conversation, although that has no owner.
     const followed = caller.user === undefined || sender?.follows === undefined ? undefined : state.task(sender.follows);
     const goesOn = followed !== undefined && followed.conversation === order.conversation && reaches(caller, { task: followed });
-    const from = { space: caller.space, chat: caller.chat, history, hasPage, ...(sender === undefined ? {} : { sender }) };
+    const from = {
+      space: caller.space,
+      chat: caller.chat,
+      history,
+      hasPage,
+      traceparent: caller.traceparent,
+      ...(sender === undefined ? {} : { sender }),
+    };
     const { task } = await commands.submit({ ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) }, from);
     await reads.current();
     return task;

@@ -8,6 +8,7 @@ import { sendError } from "../error-answers.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { EventStreamOptions } from "../event-stream.ts";
 import type { HeldRequests } from "../held-requests.ts";
+import { traceOf } from "../trace-header.ts";
 
 export interface AdapterCall {
   readonly request: FastifyRequest;
@@ -168,7 +169,7 @@ export function registerProtocolRoutes(
       handler: async (request, reply) => {
         const operation = (await open()).operations[operationId];
         if (operation === undefined) throw new Error(`the adapter ${adapter} lacks ${operationId}`);
-        request.caller = withContextOf(request.headers, request.caller);
+        request.caller = withContextOf(request.headers, { ...request.caller, ...traceOf(request.headers) });
         const { signal, release } = held.hold(reply.raw);
         // Noted at once, because a stream breaks its connection off after an abort for any reason.
         let hasLeft = reply.raw.destroyed;

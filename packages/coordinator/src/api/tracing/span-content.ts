@@ -1,0 +1,75 @@
+/** The messages, arguments and results of a trace, in the forms of OpenTelemetry's conventions. They are sent only if the operator turns that on. */
+import { type EffectView, effectKind, type Json, type ModelMessage, modelCallWords, parsedJson, textOf } from "@triad/protocol";
+import { finishReasonOf } from "./answer-attributes.ts";
+
+type Attributes = Readonly<Record<string, string>>;
+
+/** In characters. Each round has the conversation again, and collectors refuse large requests. */
+const TEXT_MAX = 8_000;
+const MESSAGES_MAX = 32_000;
+const TRACE_MAX = 2_000_000;
+
+const cut = (text: string): string =>
+  text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
+
+function partOf({ kind, text: whole, tool }: ModelMessage["parts"][number]): Json {
+  const text = cut(whole);
+  if (kind === "call") return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
+  if (kind === "result") return { type: "tool_call_response", response: text };
+  return { type: kind === "thought" ? "reasoning" : "text", content: kind === "file" ? `[file: ${text}]` : text };
+}
+
+/** The newest that fit, and at least one. */
+function newest(messages: readonly ModelMessage[]): string {
+  const kept: string[] = [];
+  let room = MESSAGES_MAX;
+  for (const { role, parts } of messages.toReversed()) {
+    const text = JSON.stringify({ role: role || "system", parts: parts.map(partOf) });
+    room -= text.length;
+    if (room < 0 && kept.length > 0) break;
+    kept.unshift(text);
+  }
+  return `[${kept.join()}]`;
+}
+
+const said = (role: string, text: string): ModelMessage => ({ role, parts: [{ kind: "text", text }] });
+const answered = ({ role, parts }: ModelMessage, reason: string): string =>
+  JSON.stringify([{ role, parts: parts.map(partOf), finish_reason: reason }]);
+
+/** Counts what one trace has. */
+export class SpanContent {
+  private room = TRACE_MAX;
+
+  get hasRoom(): boolean {
+    return this.room > 0;
+  }
+
+  ofTask(input: string, output: string | undefined): Attributes {
+    const answer = output === undefined ? {} : { "gen_ai.output.messages": answered(said("assistant", output), "stop") };
+    return { "gen_ai.input.messages": newest([said("user", input)]), ...answer };
+  }
+
+  ofEffect(effect: EffectView): Attributes {
+    if (!this.hasRoom) return { "triad.content": "left out, because the trace is too large" };
+    const { operation } = effectKind(effect);
+    const attributes = operation === "chat" ? ofModel(effect) : operation === "execute_tool" ? ofTool(effect) : {};
+    for (const text of Object.values(attributes)) this.room -= text.length;
+    return attributes;
+  }
+}
+
+function ofModel(effect: EffectView): Attributes {
+  const { sent = [], answer } = modelCallWords(effect) ?? {};
+  const [first, ...others] = sent;
+  const hasSystem = first?.role === "system";
+  return {
+    ...(hasSystem && { "gen_ai.system_instructions": JSON.stringify(first.parts.map(partOf)) }),
+    "gen_ai.input.messages": newest(hasSystem ? others : sent),
+    ...(answer && { "gen_ai.output.messages": answered(answer, finishReasonOf(effect.output)) }),
+  };
+}
+
+const ofTool = ({ input, output }: EffectView): Attributes => ({
+  ...(input !== undefined && { "gen_ai.tool.call.arguments": cut(input) }),
+  ...(output !== undefined && { "gen_ai.tool.call.result": cut(textOf(output)) }),
+});
