@@ -156,6 +156,9 @@ catalogs:
     openai:
       specifier: 7.79.0
       version: 7.79.0
+    oxc-parser:
+      specifier: 0.156.0
+      version: 0.156.0
     pino:
       specifier: 10.4.0
       version: 10.4.0
@@ -665,6 +668,9 @@ importers:
       openai:
         specifier: 'catalog:'
         version: 7.79.0(@aws-sdk/credential-provider-node@3.973.2)(@smithy/signature-v4@5.7.6)(undici@8.14.1)(zod@4.6.7)
+      oxc-parser:
+        specifier: 'catalog:'
+        version: 0.156.0
       pino:
         specifier: 'catalog:'
         version: 10.4.0

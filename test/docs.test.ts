@@ -34,6 +34,13 @@ describe("the links", () => {
   });
 });
 
+describe("the index of the manual", () => {
+  it("lists every page", () => {
+    const listed = new Set(linksOf("docs/README.md"));
+    expect(globSync("*.md", { cwd: join(root, "docs") }).filter((page) => !listed.has(page))).toEqual(["README.md"]);
+  });
+});
+
 describe("the decisions", () => {
   it("are numbered without gaps and listed in their index", () => {
     expect(decisions.map((file) => Number(/(\d{4})-/.exec(file)?.[1]))).toEqual(decisions.map((_, i) => i + 1));

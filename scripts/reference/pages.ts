@@ -6,12 +6,14 @@ import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
 import { httpReference } from "./http.ts";
+import { libraryReference } from "./library.ts";
+import { llmsText } from "./llms.ts";
 import { code, filled, table } from "./markdown.ts";
 import { coordinatorMetrics, metricTable, workerMetrics } from "./metrics.ts";
 import { settingsReference } from "./settings.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
-const PAGES = ["command-line.md", "configuration.md", "ensembles.md", "http-api.md", "metrics.md"];
+const PAGES = ["api.md", "command-line.md", "configuration.md", "ensembles.md", "http-api.md", "metrics.md"];
 const DASHBOARD = "deploy/grafana/dashboards/triad.json";
 
 export interface Page {
@@ -24,6 +26,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   const { routes, answers } = await httpReference();
   const [coordinators, workers] = [await coordinatorMetrics(), await workerMetrics()];
   const blocks = {
+    library: await libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
     aggregations: table(
@@ -38,6 +41,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   return [
     ...PAGES.map((name) => pageOf(`docs/${name}`, (text) => filled(text, blocks))),
     pageOf("packages/protocol/src/api-types.ts", apiTypes),
+    pageOf("llms.txt", () => llmsText(readFileSync(join(ROOT, "docs/README.md"), "utf8"))),
     pageOf(DASHBOARD, (text) => dashboardWith(text, [...coordinators, ...workers])),
   ];
 }
