@@ -144,6 +144,9 @@ catalogs:
     lmdb:
       specifier: 3.5.6
       version: 3.5.6
+    marked:
+      specifier: 18.4.4
+      version: 18.4.4
     modern-tar:
       specifier: 0.8.6
       version: 0.8.6
@@ -354,6 +357,9 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      marked:
+        specifier: 18.4.4
+        version: 18.4.4
       preact:
         specifier: 11.2.0
         version: 11.2.0
@@ -604,6 +610,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      marked:
+        specifier: 'catalog:'
+        version: 18.4.4
       preact:
         specifier: 'catalog:'
         version: 11.2.0
@@ -2888,6 +2897,11 @@ packages:
 
   magic-string@1.4.5:
     resolution: {integrity: sha512-oLLC2+YvQUfAa+vxoufE/yc1icb87M9iXIRqAoR/2EhE/8cb3SF/+Gi0c2By1B+5Vz2e2vQtUvHiu1+63Znh+w==}
+
+  marked@18.4.4:
+    resolution: {integrity: sha512-ckL5Z3LCJOwBqkBvc8CyXeLTQEuudO3UPs7aqAt//ffRQX8vsX/T5aIHmyl4ppMXUwQbZCRzGCQVtlYRgPbGkA==}
+    engines: {node: '>= 20'}
+    hasBin: true
 
   math-intrinsics@1.1.0:
     resolution: {integrity: sha512-/IXtbwEk5HTPyEwyKX6hGkYXxM9nbj64B+ilVJnC/R6B0pH5G4V3b0pVbL7DBj4tkhBAppbQUlf6F6Xl9LHu1g==}
@@ -5637,6 +5651,8 @@ snapshots:
   magic-string@1.4.5:
     dependencies:
       '@jridgewell/sourcemap-codec': 1.6.0
+
+  marked@18.4.4: {}
 
   math-intrinsics@1.1.0: {}
 

@@ -110,7 +110,7 @@ describe("rounds and refusals", () => {
     // The page repeats a request that a stall has made fail.
     page.on("requestfailed", (request) => void checks.delete(request));
     await page.goto(`${house.url}/#/conversations/${long.conversation}`);
-    await page.getByText(`chain verified, ${last + 2} events`).waitFor();
+    await page.getByText(`transcript intact, ${last + 2} events`).waitFor();
     await page.getByLabel(`Steps 1–${last}, counter, finish`).waitFor();
     await page
       .getByRole("link", { name: /^summary, step/ })

@@ -53,3 +53,30 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
   await look("team-agent");
   expect(mistakes).toEqual([]);
 });
+
+it("shows an answer as Markdown that neither runs nor loads anything, with the model's thoughts and sources", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "triad studio "));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  await using triad = await startTriad({ team: join(import.meta.dirname, "teams/studio.ts"), folder });
+  await using browser = await startBrowser();
+  await using one = await openPage(browser, `${triad.url}/#/try`);
+  const { page, mistakes } = one;
+  const send = async (text: string): Promise<void> => {
+    await page.getByLabel("Input of the task").fill(text);
+    await page.keyboard.press("Enter");
+  };
+  await send("write");
+  const answer = page.getByRole("figure", { name: "Answer", exact: true });
+  await answer.getByRole("cell", { name: "Monday" }).waitFor();
+  expect(await answer.locator("ol strong").textContent()).toBe("ferry");
+  expect(await answer.getByRole("link").allTextContents()).toEqual(["the pier", "[picture: a map]"]);
+  expect(await answer.locator("img").count()).toBe(0);
+  expect(await answer.textContent()).toContain('<img src="https://example.com/spy.png"');
+  await send("When?");
+  await page.getByText("Thoughts").click();
+  await page.getByText("The timetable says.").waitFor();
+  expect(await page.getByRole("list", { name: "Sources" }).getByRole("listitem").allTextContents()).toEqual(["Timetable", "Plan"]);
+  expect(await violations(page)).toEqual([]);
+  await keepScreenshot(page, "markdown", WIDE);
+  expect(mistakes).toEqual([]);
+});

@@ -120,7 +120,7 @@ describe("the page", () => {
   it("shows a conversation of 200 hops with lanes, hand-offs, the checked chain, and what a step's prompt had room for", async () => {
     await using one = await open(`#/conversations/${walk.conversation}`);
     const { page } = one;
-    await page.getByText(/chain verified, 202 events/).waitFor();
+    await page.getByText(/transcript intact, 202 events/).waitFor();
     expect(await page.locator("a.bar.is-committed").count()).toBe(HOPS);
     expect(await page.locator("g.arrow.is-handoff").count()).toBe(HOPS - 1);
     // The picture is one tab stop, and "Fit" shows all of it.
@@ -183,7 +183,7 @@ describe("the page", () => {
     await page.getByRole("figure", { name: "Answer" }).getByText("There is a museum in the west.").waitFor();
     await page.getByText("guide · step 1").waitFor();
     await page.getByRole("link", { name: "See its conversation" }).click();
-    await page.getByText(/chain verified, 3 events/).waitFor();
+    await page.getByText(/transcript intact, 3 events/).waitFor();
     expect(one.mistakes).toEqual([]);
   });
 

@@ -1,8 +1,10 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "./api-types.ts";
-import { type MessagePart, messagesOf, partsIn, textIn } from "./conversation/index.ts";
+import { holdsMessages, type MessagePart, messagesOf, partsIn, releasedRound, textIn } from "./conversation/index.ts";
 import { textOf } from "./effect-kinds.ts";
 import type { Json } from "./json.ts";
+import { parsedJson } from "./json-beginning.ts";
+import { thoughtsIn } from "./shown.ts";
 
 export interface CallWords {
   readonly tool: string;
@@ -21,6 +23,19 @@ export interface RoundWords {
   readonly reply: string | undefined;
   /** What Triad did about a refused request, about rounds that repeat, and about a message that a guardrail has rewritten. */
   readonly remarks?: readonly string[];
+  readonly thoughts?: string;
+  readonly sources?: readonly { readonly url?: string; readonly title?: string }[];
+}
+
+/** The released form of a round has no place for these parts. */
+const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", "note"];
+
+/** The text of a `round` event in the API: its released form, with the parts that this lacks in `beside`. */
+export function shownRoundText(text: string): string {
+  if (!holdsMessages(text)) return text;
+  const messages = messagesOf({ type: "round", by: "", text });
+  const beside = messages.flatMap(({ parts }) => parts.filter(({ type }) => BESIDE.includes(type)));
+  return JSON.stringify({ ...releasedRound(messages), ...(beside.length === 0 ? {} : { beside }) });
 }
 
 /** @param json the text of a `round` event, or its beginning */
@@ -34,8 +49,13 @@ export function roundWords(json: string): RoundWords {
     return { tool: toolName, input: used, result: result === undefined ? "" : textOf(result), hasFailed };
   });
   const [summary] = partsIn(messages, "summary");
-  const remarks = messages.flatMap(({ parts }) => parts.flatMap(remarkOn));
-  const said = { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls };
+  const { beside = [] } = (parsedJson(json) ?? {}) as { readonly beside?: readonly MessagePart[] };
+  const parts = [...messages.flatMap((message) => message.parts), ...beside];
+  const remarks = parts.flatMap(remarkOn);
+  const { all: thoughts } = thoughtsIn(parts);
+  const sources = parts.filter(({ type }) => type === "source") as NonNullable<RoundWords["sources"]>;
+  const more = { ...(thoughts === "" ? {} : { thoughts }), ...(sources.length === 0 ? {} : { sources }) };
+  const said = { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls, ...more };
   return { ...said, reply: partsIn(messages, "again")[0]?.text, ...(remarks.length === 0 ? {} : { remarks }) };
 }
 
@@ -51,7 +71,7 @@ export function leftOutWords({ events = [], tokens, why = "" }: Partial<Extract<
 function remarkOn(part: MessagePart): readonly string[] {
   if (part.type === "left-out") return part.why === undefined ? [] : [leftOutWords(part)];
   if (part.type === "checked") return part.text === undefined ? [] : [`A guardrail rewrote the message: ${part.text}`];
-  return part.type === "repeated" && part.text !== undefined ? [`The model was told: ${part.text}`] : [];
+  return (part.type === "repeated" || part.type === "note") && part.text !== undefined ? [`The model was told: ${part.text}`] : [];
 }
 
 /** Such as `One moment. find({"id":7}) → LH 400`. */

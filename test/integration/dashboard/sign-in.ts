@@ -86,7 +86,7 @@ export function signInSuite(shared: () => SignInTests): void {
       await shared().owner.submit({ input: "seen-at-once", conversation: "seen@acme", to: "asker", deadlineMs: 3_600_000 });
       await page.getByText("May seen-at-once?").waitFor();
       await page.getByRole("link", { name: "seen-at-once" }).click();
-      await page.getByText(/chain verified/).waitFor();
+      await page.getByText(/transcript intact/).waitFor();
       expect(await page.getByRole("button", { name: "Cancel" }).count()).toBe(0);
       expect(await page.getByRole("link", { name: "Continue conversation" }).count()).toBe(0);
       await page.getByRole("link", { name: "Tasks", exact: true }).click();

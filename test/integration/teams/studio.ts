@@ -18,6 +18,11 @@ const written = (type: "text" | "reasoning", id: string, text: string): readonly
   { type: `${type}-end`, id },
 ];
 const call = (toolName: string, input: object): Chunk => ({ type: "tool-call", toolCallId: "c1", toolName, input: JSON.stringify(input) });
+const MARKDOWN = [
+  "## Plan\n1. Take the **ferry** at `09:00`\n2. See [the pier](https://example.com/pier), or [this](javascript:alert(1))",
+  "| day | ferries |\n| --- | --- |\n| Monday | 3 |",
+  '![a map](https://example.com/map.png) <img src="https://example.com/spy.png" onerror="alert(1)">',
+].join("\n\n");
 const TIMETABLE: Chunk = { type: "source", sourceType: "url", id: "s", url: "https://example.com/timetable", title: "Timetable" };
 
 async function untilThere(file: string): Promise<void> {
@@ -34,6 +39,7 @@ async function* answerTo({ prompt, tools = [] }: Options): AsyncGenerator<Chunk>
       ?.at(-1)
       ?.split(" ") ?? [];
   if (word === "tools") return yield* written("text", "t", tools.map(({ name }) => name).join());
+  if (word === "write") return yield* written("text", "t", MARKDOWN);
   if (word === "render") return yield call("render", { file: rest });
   if (word === "locate") return yield call("locate", { precision: "city" });
   if (word === "delegate") return yield call("ask_clerk", { input: `render ${rest}` });
@@ -88,6 +94,7 @@ const show = { reasoning: true, calls: true };
 
 export default defineTeam({
   name: "studio",
+  entry: "quiet",
   model,
   agents: [
     defineAgent({ name: "open", instructions, tools: { render, locate }, calls: ["clerk"], show }),

@@ -14,6 +14,7 @@ import { Id } from "../parts/copy-id.tsx";
 import { Files } from "../parts/files.tsx";
 import { GoesOn } from "../parts/goes-on.tsx";
 import { LongText } from "../parts/long-text.tsx";
+import { Markdown } from "../parts/markdown.tsx";
 import { NamedValues } from "../parts/named-values.tsx";
 import { Progress } from "../parts/progress.tsx";
 import { askedOf, Questions } from "../parts/questions.tsx";
@@ -39,22 +40,22 @@ function Said({ step: { n, agent, output, facts, outcome }, view }: { readonly s
         <strong>{agent}</strong> · <a href={hrefs.conversation(view.conversation, view.task, n)}>step {n}</a>
         {outcome === "handoff" ? " · handed off" : ""}
       </p>
-      {output === "" ? null : <LongText text={output} label="Answer" />}
+      {output === "" ? null : <Markdown text={output} label="Answer" />}
       {Object.keys(facts).length === 0 ? null : <NamedValues of={facts} />}
     </div>
   );
 }
 
-/** What a model said and called in one round. */
+/** What a model thought, said and called in one round. The text of a round without calls is the answer, which follows. */
 function Called({ event: { by, text, seq } }: { readonly event: TranscriptEvent }) {
   const round = useMemo(() => roundWords(text), [text]);
-  if (round.calls.length === 0) return null;
+  if (round.calls.length === 0 && (round.thoughts ?? round.sources ?? round.remarks) === undefined) return null;
   return (
     <div class="said is-round">
       <p class="quiet">
         <strong>{by}</strong>
       </p>
-      <Round round={round} label={`Event ${seq}`} />
+      <Round round={round.calls.length === 0 ? { ...round, text: "" } : round} label={`Event ${seq}`} />
     </div>
   );
 }
@@ -186,9 +187,9 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
           <p class="quiet">
             <strong>{live.agent}</strong> · step {live.step}
           </p>
-          <p class="live-text" dir="auto">
-            {live.text}
-          </p>
+          <div class="live-text">
+            <Markdown text={live.text} label="Answer so far" />
+          </div>
         </div>
       )}
       {isOver ? answersIn(last + 1) : <OpenQuestions task={task} version={version} />}

@@ -8,16 +8,35 @@ import { FactChips } from "./fact-chips.tsx";
 import { Files } from "./files.tsx";
 import { JsonValue } from "./json-value.tsx";
 import { LongText } from "./long-text.tsx";
+import { Link } from "./markdown.tsx";
 import { NamedValues } from "./named-values.tsx";
 import { TaskStatus } from "./status.tsx";
 
 /** The latest events, shown at first. */
 export const EVENTS_SHOWN = 60;
 
-export function Round({ round: { text, calls, reply, remarks = [] }, label }: { readonly round: RoundWords; readonly label: string }) {
+/** @param round without its text if that is the step's output, which follows */
+export function Round({ round, label }: { readonly round: RoundWords; readonly label: string }) {
+  const { text, calls, reply, remarks = [], thoughts, sources = [] } = round;
+  const named = new Map(sources.map(({ url = "", title = url }) => [url || title, { url, title }]));
   return (
     <>
+      {thoughts === undefined ? null : (
+        <details>
+          <summary class="quiet">Thoughts</summary>
+          <LongText text={thoughts} label={`${label}, thoughts`} />
+        </details>
+      )}
       {text === "" ? null : <LongText text={text} label={label} />}
+      {named.size === 0 ? null : (
+        <ul class="sources" aria-label="Sources">
+          {[...named].map(([key, { url, title }]) => (
+            <li key={key}>
+              <Link href={url}>{title}</Link>
+            </li>
+          ))}
+        </ul>
+      )}
       {calls.map(({ tool, input, result, hasFailed }, i) => (
         <div key={i} class="round-call">
           <p>
@@ -43,13 +62,20 @@ export function Round({ round: { text, calls, reply, remarks = [] }, label }: { 
 
 function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonly round: RoundWords | undefined; readonly href: string }) {
   const { type, step, by } = event;
-  if (type === "observed") return by === CLUSTER_VOICE ? "note of the cluster" : "said outside";
+  if (type === "observed") return by === CLUSTER_VOICE ? "note of Triad" : "earlier message";
   if (type === "opened" || type === "ended") return type === "opened" ? "asked" : type;
   const what = round === undefined ? "" : round.isSummary ? "summary, " : "round, ";
   return <a href={href}>{`${what}step ${step}`}</a>;
 }
 
-export function Event({ event, id, isChosen }: { readonly event: TranscriptEvent; readonly id: string; readonly isChosen?: boolean }) {
+interface EventProps {
+  readonly event: TranscriptEvent;
+  readonly id: string;
+  readonly isChosen?: boolean;
+  readonly next?: TranscriptEvent | undefined;
+}
+
+export function Event({ event, id, isChosen, next }: EventProps) {
   const { seq, type, task, step, by, text, at, facts, files } = event;
   const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
   const label = `Event ${seq}`;
@@ -62,7 +88,7 @@ export function Event({ event, id, isChosen }: { readonly event: TranscriptEvent
         </span>
       </p>
       {round !== undefined ? (
-        <Round round={round} label={label} />
+        <Round round={next?.text === round.text ? { ...round, text: "" } : round} label={label} />
       ) : text === "" || type === "ended" ? null : (
         <LongText text={text} label={label} />
       )}
@@ -122,8 +148,8 @@ export function Transcript(props: TranscriptProps) {
         </p>
       )}
       <ol class="transcript">
-        {events.slice(first).map((event) => (
-          <Event key={event.seq} event={event} id={conversation.conversation} isChosen={isChosen(event)} />
+        {events.slice(first).map((event, i) => (
+          <Event key={event.seq} next={events[first + i + 1]} event={event} id={conversation.conversation} isChosen={isChosen(event)} />
         ))}
       </ol>
     </section>

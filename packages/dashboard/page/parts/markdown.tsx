@@ -1,0 +1,113 @@
+/**
+ * Shows an agent's answer as Markdown. The page makes the elements itself from the parser's tokens. So HTML stays text, a picture is only a link, and a link
+ * leads only to a web page or a mail address.
+ */
+import { Lexer, type MarkedToken, type Token, type Tokens } from "marked";
+import type { ComponentChildren } from "preact";
+import { useMemo } from "preact/hooks";
+import { LongText } from "./long-text.tsx";
+
+/** A longer text is shown as it is, because some texts take the parser long. */
+const LENGTH_MAX = 20_000;
+
+const all = (tokens: readonly Token[] = []): ComponentChildren => tokens.map((token) => nodeOf(token as MarkedToken));
+
+export function Link({ href, children }: { readonly href: string; readonly children: ComponentChildren }) {
+  if (!/^(?:https?:\/\/|mailto:)/i.test(href)) return <>{children}</>;
+  return (
+    <a href={href} title={href} target="_blank" rel="noopener noreferrer">
+      {children}
+    </a>
+  );
+}
+
+function Table({ of: { header, rows } }: { readonly of: Tokens.Table }) {
+  return (
+    <table>
+      <thead>
+        <tr>
+          {header.map(({ tokens }, i) => (
+            <th key={i}>{all(tokens)}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((cells, n) => (
+          <tr key={n}>
+            {cells.map(({ tokens }, i) => (
+              <td key={i}>{all(tokens)}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function nodeOf(token: MarkedToken): ComponentChildren {
+  switch (token.type) {
+    case "paragraph":
+      return <p>{all(token.tokens)}</p>;
+    // The page has its own headings, by which people find their way.
+    case "heading":
+      return <p class="markdown-heading">{all(token.tokens)}</p>;
+    case "blockquote":
+      return <blockquote>{all(token.tokens)}</blockquote>;
+    case "list":
+      return token.ordered ? <ol start={token.start || 1}>{all(token.items)}</ol> : <ul>{all(token.items)}</ul>;
+    case "list_item":
+      return <li>{all(token.tokens)}</li>;
+    case "table":
+      return <Table of={token} />;
+    case "code":
+      return (
+        <pre>
+          <code>{token.text}</code>
+        </pre>
+      );
+    case "codespan":
+      return <code>{token.text}</code>;
+    case "strong":
+    case "em":
+    case "del":
+      return <token.type>{all(token.tokens)}</token.type>;
+    case "link":
+      return <Link href={token.href}>{all(token.tokens)}</Link>;
+    case "image":
+      return <Link href={token.href}>[picture: {token.text || token.href}]</Link>;
+    case "text":
+      return token.tokens === undefined ? token.text : all(token.tokens);
+    case "escape":
+      return token.text;
+    case "br":
+      return <br />;
+    case "hr":
+      return <hr />;
+    case "space":
+    case "def":
+      return null;
+    default:
+      return token.raw;
+  }
+}
+
+/** Undefined for a typed answer, and for a text that is too long or nested too deeply. */
+function tokensOf(text: string): readonly Token[] | undefined {
+  if (text.length > LENGTH_MAX || /^\s*(?:\{\s*"|\[\s*["{[\d])/.test(text)) return undefined;
+  try {
+    return Lexer.lex(text, { gfm: true, breaks: true });
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+export function Markdown({ text, label }: { readonly text: string; readonly label: string }) {
+  const tokens = useMemo(() => tokensOf(text), [text]);
+  if (tokens === undefined) return <LongText text={text} label={label} />;
+  return (
+    <figure class="text markdown" aria-label={label} dir="auto">
+      {all(tokens)}
+    </figure>
+  );
+}
