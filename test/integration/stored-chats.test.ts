@@ -38,6 +38,18 @@ describe("a stored chat", () => {
     expect(await new StoredPage(site, page.id).type("white")).toBe("triage heard red, find, green, blue, white; calls: 1");
   });
 
+  it("branches off with the workspace as it was, and leaves that of the other branch alone", async () => {
+    const site = new Site(house, "ada", { history: "stored", agents: ["notes"] });
+    const page = new StoredPage(site, "workspace");
+    await page.sendMessage({ text: "red", files: [{ ...NOTE, url: `data:text/plain;base64,${btoa("colours")}` }] });
+    for (const text of ["green", "blue"]) await page.type(text);
+    expect(await page.type("pink", 2)).toBe("colours, red, pink");
+    await page.regenerate();
+    expect(page.text).toBe("colours, red, pink");
+    await site.json("PATCH", `/${page.id}`, { head: (await site.open(page.id)).versions[0]?.heads[0] });
+    expect(await new StoredPage(site, page.id).type("white")).toBe("colours, red, green, blue, white");
+  });
+
   it("keeps the agent that had the conversation at that message", async () => {
     const page = new StoredPage(new Site(house, "ada"), "keeper");
     for (const text of ["red", "seat", "yes", "green"]) await page.type(text);

@@ -1,5 +1,15 @@
-/** The airline of rounds.ts, with titles for its chats. */
-import { defineTeam } from "@triad/agent-worker";
+/** The airline of rounds.ts, with titles for its chats, and an agent with a workspace. */
+import { defineAgent, defineTeam } from "@triad/agent-worker";
 import { airline } from "./rounds.ts";
 
-export default defineTeam({ ...airline, chats: { retention: "365d", title: true } });
+/** Adds each message to the user's file, and answers with that file. */
+const notes = defineAgent({
+  name: "notes",
+  async step(turn) {
+    const text = `${await turn.workspace.read("note.txt")}, ${turn.input}`;
+    await turn.workspace.write("note.txt", text);
+    return turn.finish({ output: text });
+  },
+});
+
+export default defineTeam({ ...airline, agents: [...airline.agents, notes], chats: { retention: "365d", title: true } });

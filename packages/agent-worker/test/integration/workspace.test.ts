@@ -7,8 +7,9 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { defineAgent, defineTeam, defineTool, type Sandbox, type Turn, type WorkspaceConfig } from "../../src/index.ts";
-import { type ScriptedAnswer, type TestConversation, testConversation } from "../../src/testing.ts";
+import { replayTask, type ScriptedAnswer, type TestConversation, testConversation } from "../../src/testing.ts";
 import { xlsx } from "../support/documents.ts";
+import { EXACT, recorded } from "../support/replays.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad skills "));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -142,6 +143,26 @@ test("an author's tool of the same name wins, and what it writes survives a repl
   await chat.say("Begin.");
   await chat.answer("yes");
   expect(chat.toolCalls).toMatchObject([{ name: "write_file" }, { name: "pay" }, { result: { text: "mine" } }]);
+});
+
+test("a replay of a task answers its commands from the recording", async () => {
+  const agents = [defineAgent({ name: "analyst", instructions: "Analyse.", workspace: { commands: sandbox, skills } })];
+  const team = defineTeam({ name: "t", model: "openai:any", agents });
+  const chat = testConversation(team, { model: [{ calls: [write("a", "1"), bash("cp a b")] }, { calls: [bash("cat b")] }, "Done."] });
+  await chat.say("Begin.");
+  ran.length = 0;
+  expect([await replayTask(team, await recorded(chat)), ran]).toMatchObject([EXACT, []]);
+});
+
+test("the members of an ensemble that agree all keep their files", async () => {
+  const step = async (turn: Turn) => {
+    if (turn.input === "write") await turn.workspace.write(turn.agent, "mine");
+    return turn.finish({ output: turn.input === "write" ? "Done." : (await turn.workspace.list()).map(({ path }) => path).join() });
+  };
+  const agents = ["a", "b"].map((name) => defineAgent({ name, capabilities: { writing: 0.9 }, step }));
+  const chat = testConversation(defineTeam({ name: "t", agents }));
+  await chat.say("write", { requires: { writing: 1 }, strategy: { kind: "ensemble", agents: 2, aggregate: "majority" } });
+  expect(await chat.say("list", { to: "a" })).toMatchObject({ output: "a,b" });
 });
 
 test("a user's file enters once, and replaces no other for good", async () => {

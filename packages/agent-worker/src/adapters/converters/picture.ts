@@ -1,12 +1,14 @@
 /** Makes pictures that every provider takes: upright, PNG or JPEG, and not too large. */
 import type { Sharp } from "sharp";
 import { CONVERSION, type Converted, isHeic, type Picture } from "../../files/conversion.ts";
+import { Unreadable } from "./unreadable.ts";
 
 const { sideMax, picturesMax } = CONVERSION;
 /** If a picture is so much higher than wide, its text would be too small after scaling. */
 const LONG = 3;
 /** A PNG keeps the letters of a screenshot sharp. A larger one is rather a photo. */
 const PNG_BYTES_MAX = 1024 * 1024;
+const PIXELS_MAX = 250e6;
 
 async function encoded(picture: Sharp, isPhoto: boolean): Promise<Picture> {
   const png = isPhoto ? undefined : await picture.clone().png().toBuffer();
@@ -25,8 +27,9 @@ export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
     return { kind: "pictures", pictures: [await encoded(fitted(sharp(data, { raw: { width, height, channels: 4 } })), true)] };
   }
   // Cameras write files that are a little off, and viewers show them.
-  const page = (n: number): Sharp => sharp(bytes, { page: n, autoOrient: true, failOn: "error" });
+  const page = (n: number): Sharp => sharp(bytes, { page: n, autoOrient: true, failOn: "error", limitInputPixels: false });
   const { format, pages = 1, autoOrient: size } = await page(0).metadata();
+  if (size.width * size.height > PIXELS_MAX) throw new Unreadable(`it has more than ${PIXELS_MAX / 1e6} million pixels`);
   const isPhoto = format === "jpeg";
   const pictures: Picture[] = [];
   if (format === "tiff" && pages > 1) {
