@@ -1,6 +1,8 @@
 /** No command reads or writes more than a few thousand records, however long its task or its conversation is. */
 import { type Command, type CommandResult, type EffectIntended, limits, type StepFinished } from "@triad/protocol";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { commandByType } from "../../../protocol/test/arbitraries.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { StateRecord } from "../../src/rules/state/records.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
@@ -136,6 +138,27 @@ describe("a task of 10,000 rounds that only reads", () => {
     state.one({ type: "StepFailed", ...placeOf(state, "t"), cause: "threw", terminal: true, error: ERROR, retryAt: 0, assign: [] });
     expect(state.one({ type: "Feedback", task: "t", quality: 0, request: "f" }).outcome).toBe("ok");
     expect(state.one({ type: "RetryTask", task: "t", request: "r", assign: [] }).status).toBe("running");
+  });
+
+  it.each([
+    ["runs", ["StepFinished", "StepFailed", "StepLost", "StepWaits", "EffectIntended", "EndTask"]],
+    ["has failed", ["RetryTask", "Feedback", "ForgetConversation"]],
+    ["has completed", ["Feedback", "ForgetConversation", "ForgetUser"]],
+  ])("takes every type of command when it %s", (how, reaching) => {
+    const before = long();
+    const worker = { worker: "w1", token: before.worker("w1")?.token ?? 0 };
+    const names = { ...placeOf(before, "t"), ...worker, conversation: "c", user: "ada", space: "", assign: [], addresses: ["a"] };
+    if (how === "has failed") before.one({ type: "EndTask", task: "t", status: "failed", error: ERROR, assign: [] });
+    if (how === "has completed") before.one(finished(before, "t"));
+    const changed = new Set<string>();
+    for (const arbitrary of Object.values<fc.Arbitrary<Command>>(commandByType)) {
+      for (const drawn of fc.sample(arbitrary, { seed: 57, numRuns: 3 })) {
+        const aimed = { ...drawn, ...Object.fromEntries(Object.entries(names).filter(([name]) => name in drawn)) };
+        if (before.copy().one(aimed).outcome === "ok") changed.add(drawn.type);
+      }
+    }
+    // The drawn commands reach the task, and are not all refused for their names.
+    expect([...changed]).toEqual(expect.arrayContaining(reaching));
   });
 
   it("is removed by retention, and its conversation's name is free only afterwards", () => {

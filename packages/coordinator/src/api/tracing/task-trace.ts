@@ -77,6 +77,8 @@ export async function taskTrace(
       ...(linked && { link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) } }),
       attributes: {
         ...content?.ofTask(heardInput(history.input(task.id)), output),
+        // Without an operation, a viewer takes a span with messages for a model call.
+        "gen_ai.operation.name": "invoke_workflow",
         "triad.task.id": task.id,
         "triad.task.status": task.status,
         ...(refusal === undefined ? {} : { "triad.task.refusal": refusal }),
