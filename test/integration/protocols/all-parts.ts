@@ -89,13 +89,14 @@ export function allPartsSuite(house: House): void {
     const said = expect.stringContaining('"done":1');
     expect(partsOf(page)).toMatchObject([
       { type: "tool-ask_clerk", output: said },
-      {
-        type: "data-agent",
-        data: { ...about, parts: [{ tool: "render" }, { name: "status" }, { name: "status" }, { output: { done: 1 } }] },
-      },
+      { type: "data-agent", data: about },
       { type: "data-agent", data: { ...about, parts: [{ type: "text", text: said }] } },
       { type: "text" },
     ]);
+    // A tool's data and its result can be in one entry of the log, so neither comes before the other.
+    const { parts } = (partsOf(page)[1] as { data: { parts: { type: string }[] } }).data;
+    expect(parts.filter(({ type }) => type !== "data")).toMatchObject([{ tool: "render" }, { output: { done: 1 } }]);
+    expect(parts.filter(({ type }) => type === "data")).toMatchObject([{ data: "begun" }, { data: "ended" }]);
     await expectSameAfterReload(house, page);
   });
 
