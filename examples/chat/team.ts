@@ -1,7 +1,32 @@
-/** A shop's assistant. One of its tools asks the customer, and the other needs an approval. */
+/** A shop's assistant. One tool notes the order as a fact, one asks the customer, and one needs an approval. */
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
 import { simulatedModel } from "./simulated-model.ts";
+
+const ORDERS = {
+  lamp: { order: "A-1042", item: "Arc desk lamp", arrives: "Thursday" },
+  bulbs: { order: "A-0977", item: "Four warm bulbs", arrives: "Monday" },
+};
+
+const findOrder = defineTool({
+  description: "finds the customer's order of an item",
+  inputSchema: z.object({ item: z.enum(["lamp", "bulbs"]) }),
+  execute({ item }, { facts }) {
+    facts["order"] = ORDERS[item].order;
+    return ORDERS[item];
+  },
+});
+
+const chooseOrder = defineTool({
+  description: "lets the customer choose one of their orders",
+  inputSchema: z.object({}),
+  async execute(_, { turn, facts }) {
+    const item = await turn.ask("Which order do you mean?", { choices: ["lamp", "bulbs"] });
+    const chosen = ORDERS[item as keyof typeof ORDERS];
+    facts["order"] = chosen.order;
+    return chosen;
+  },
+});
 
 const refund = defineTool({
   description: "pays an order back",
@@ -10,15 +35,17 @@ const refund = defineTool({
   execute: ({ order }, { key }) => ({ order, receipt: key.slice(0, 8) }),
 });
 
-const chooseOrder = defineTool({
-  description: "lets the customer choose one of their orders",
-  inputSchema: z.object({}),
-  execute: (_, { turn }) => turn.ask("Which order do you mean?", { choices: ["lamp", "kettle"] }),
-});
-
 export default defineTeam({
   name: "shop",
   model: process.env["CHAT_MODEL"] ?? simulatedModel,
-  repeatsMax: 5,
-  agents: [defineAgent({ name: "assistant", instructions: "You help the customers of a shop.", tools: { chooseOrder, refund } })],
+  chats: { retention: "365d", title: true },
+  agents: [
+    defineAgent({
+      name: "assistant",
+      instructions: ({ facts }) =>
+        `You help the customers of Lumen, a shop for lamps. The current order is ${facts["order"] ?? "not known"}.`,
+      tools: { findOrder, chooseOrder, refund },
+      show: { reasoning: true },
+    }),
+  ],
 });

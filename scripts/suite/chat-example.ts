@@ -1,7 +1,8 @@
-/** Uses examples/chat in a real browser. */
+/** Uses examples/chat in a real browser. The example of a release has a page without stored chats. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import { eventually, freePorts, TestCluster } from "@triad/testkit";
@@ -24,6 +25,10 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
   using server = spawn(process.execPath, ["server.ts"], { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
   const [address] = await once(server.stdout, "data", { signal: AbortSignal.timeout(60_000) });
   await using browser = await startBrowser();
+  if (existsSync(join(folder, "page/thread.tsx"))) {
+    const { useStoredChats } = await import("./chat-product.ts");
+    return useStoredChats({ browser, address: String(address).trim(), cluster, screenshots: join(root, ".screenshots") }, checks);
+  }
   const { page, mistakes } = await openPage(browser, String(address).trim());
   await chat(page, cluster, checks);
   await page.screenshot({ path: join(root, ".screenshots", "chat.png"), fullPage: true });

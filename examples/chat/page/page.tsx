@@ -1,95 +1,97 @@
-/** The chat page. The browser keeps the messages, and Triad sends the latest answer again after a reload. */
-import { type UseChatHelpers, useChat } from "@ai-sdk/react";
-import {
-  getToolName,
-  isToolUIPart,
-  lastAssistantMessageIsCompleteWithApprovalResponses,
-  lastAssistantMessageIsCompleteWithToolCalls,
-  type UIMessage,
-} from "ai";
-import { Children, type ReactNode, useEffect } from "react";
+/** A chat page on assistant-ui. Triad has the list of chats and their messages. */
+import { useChat } from "@ai-sdk/react";
+import { type AssistantRuntime, AssistantRuntimeProvider, useAuiState, useRemoteThreadListRuntime } from "@assistant-ui/react";
+import { useAISDKRuntime } from "@assistant-ui/react-ai-sdk";
+import { lastAssistantMessageIsCompleteWithApprovalResponses, lastAssistantMessageIsCompleteWithToolCalls } from "ai";
+import { LampDesk, Menu } from "lucide-react";
+import { type ReactNode, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
+import { NotFound, newChatId, threadList, transport } from "./api.ts";
+import { Sidebar } from "./sidebar.tsx";
+import { Thread } from "./thread.tsx";
 
-if (location.hash === "") history.replaceState(null, "", `#${crypto.randomUUID()}`);
-const id = location.hash.slice(1);
-const stored: UIMessage[] = JSON.parse(localStorage.getItem(id) ?? "[]");
-
-function Chat(): ReactNode {
+function useThreadRuntime(): AssistantRuntime {
+  const id = useAuiState(({ threadListItem }) => threadListItem.remoteId ?? newChatId(threadListItem.id));
   const chat = useChat({
     id,
-    messages: stored,
-    resume: true,
+    transport,
     sendAutomaticallyWhen: (state) =>
       lastAssistantMessageIsCompleteWithToolCalls(state) || lastAssistantMessageIsCompleteWithApprovalResponses(state),
   });
-  const { messages, status, error } = chat;
-  useEffect(() => {
-    localStorage.setItem(id, JSON.stringify(messages));
-    scrollTo(0, document.body.scrollHeight);
-  }, [messages]);
-  const isBusy = status === "submitted" || status === "streaming";
+  // A message that is typed while a question is open answers it.
+  return useAISDKRuntime(chat, { cancelPendingToolCallsOnSend: false });
+}
+
+const showInAddress = (id: string | undefined): void => history.replaceState(null, "", id === undefined ? "/" : `/#${id}`);
+
+function App({ user, first }: { readonly user: string; readonly first: string | undefined }): ReactNode {
+  const runtime = useRemoteThreadListRuntime({
+    ...{ adapter: threadList, runtimeHook: useThreadRuntime },
+    ...{ initialThreadId: first, onThreadIdChange: showInAddress },
+  });
   return (
-    <>
-      <h1>Shop</h1>
-      <a href="/">New chat</a>
-      <div role="log">
-        {messages.map((message) => (
-          <article key={message.id} className={message.role}>
-            {Children.toArray(message.parts.map((part) => shown(part, chat, !isBusy && message === messages.at(-1))))}
-          </article>
-        ))}
-      </div>
-      {error && (
-        <p role="alert">
-          {error.message}
-          <button type="button" onClick={() => location.reload()}>
-            Reload
+    <AssistantRuntimeProvider runtime={runtime}>
+      <Layout user={user} />
+    </AssistantRuntimeProvider>
+  );
+}
+
+function Layout({ user }: { readonly user: string }): ReactNode {
+  const thread = useAuiState((state) => state.threadListItem.id);
+  const title = useAuiState((state) => state.threadListItem.title) ?? "New chat";
+  const [showsList, setShowsList] = useState(false);
+  useEffect(() => {
+    document.title = `${title} · Lumen`;
+  }, [title]);
+  return (
+    <div className="layout" data-list={showsList}>
+      <Sidebar user={user} onLeave={() => setShowsList(false)} />
+      <main>
+        <header>
+          <button type="button" className="icon narrow" aria-label="Show the chats" onClick={() => setShowsList(true)}>
+            <Menu />
           </button>
-        </p>
-      )}
-      <form action={(form) => void chat.sendMessage({ text: String(form.get("text")) })}>
-        <input name="text" aria-label="Message" placeholder="I want a refund" autoComplete="off" required />
-        <button type="submit" disabled={isBusy}>
-          Send
-        </button>
-        <button type="button" disabled={!isBusy} onClick={() => fetch(`/api/chat/${id}/stop`, { method: "POST" })}>
-          Stop
+          <h1>{title}</h1>
+        </header>
+        <Thread key={thread} user={user} />
+      </main>
+    </div>
+  );
+}
+
+function SignIn(): ReactNode {
+  return (
+    <main className="sign-in">
+      <form method="post" action="/sign-in">
+        <LampDesk className="logo" />
+        <h1>Welcome to Lumen</h1>
+        <p>This example asks for no password. The same name opens the same chats in any browser.</p>
+        <label htmlFor="name">Your name</label>
+        <input id="name" name="name" maxLength={40} autoComplete="off" required />
+        <button type="submit" className="primary">
+          Sign in
         </button>
       </form>
-    </>
+    </main>
   );
 }
 
-function shown(part: UIMessage["parts"][number], chat: UseChatHelpers<UIMessage>, canAnswer: boolean): ReactNode {
-  if (part.type === "text") return <p>{part.text}</p>;
-  if (!isToolUIPart(part)) return null;
-  const buttons = (choices: string[], choose: (choice: string) => unknown): ReactNode =>
-    choices.map((choice) => (
-      <button key={choice} type="button" disabled={!canAnswer} onClick={() => choose(choice)}>
-        {choice}
-      </button>
-    ));
-  const tool = getToolName(part);
-  if (tool === "ask") {
-    const { question, choices } = part.input as { question: string; choices?: string[] };
-    const answer = (output: string | null): unknown => output !== null && chat.addToolOutput({ tool, toolCallId: part.toolCallId, output });
-    const form = choices ? buttons(choices, answer) : buttons(["Answer"], () => answer(prompt(question)));
-    return (
-      <p>
-        {question} {part.state === "input-available" ? form : <b>{String(part.output)}</b>}
-      </p>
-    );
+/** The chat in the address, if it is this user's. */
+async function firstChat(): Promise<string | undefined> {
+  const id = location.hash.slice(1);
+  try {
+    return id === "" ? undefined : (await threadList.fetch(id)).remoteId;
+  } catch (error) {
+    if (!(error instanceof NotFound)) return id;
+    showInAddress(undefined);
+    return undefined;
   }
-  const result = part.state === "output-denied" ? "refused" : (part.errorText ?? JSON.stringify(part.output));
-  return (
-    <p>
-      <code>
-        {tool}({JSON.stringify(part.input)}) {result && `→ ${result}`}
-      </code>
-      {part.state === "approval-requested" &&
-        buttons(["Allow", "Refuse"], (choice) => chat.addToolApprovalResponse({ id: part.approval.id, approved: choice === "Allow" }))}
-    </p>
-  );
 }
 
-createRoot(document.getElementById("chat") as HTMLElement).render(<Chat />);
+async function start(): Promise<void> {
+  const { user } = await (await fetch("/api/me")).json();
+  const page = user === undefined ? <SignIn /> : <App user={user} first={await firstChat()} />;
+  createRoot(document.getElementById("app") as HTMLElement).render(page);
+}
+
+void start();
