@@ -1,8 +1,8 @@
 /** Chats that Triad stores, through `chatHandler` and the AI SDK's own client. */
 import { TriadClient } from "@triad/client";
-import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { House } from "./protocols/house.ts";
+import { openedEqualsLive } from "./protocols/opened-chats.ts";
 import { BODIES, Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
 
 const house = new House({ team: "stored-chats.ts" });
@@ -26,7 +26,7 @@ describe("a stored chat", () => {
     for (const text of ["red", "find Ada", "green", "blue"]) await page.type(text);
     const first = page.shown;
     expect(await page.type("pink", 4)).toBe("triage heard red, find, pink; calls: 1");
-    expect(await conversationOf(page)).toMatchObject({ verified: true, facts: { flight: "LH400" } });
+    expect(await conversationOf(page)).toMatchObject({ verified: true, chat: { id: page.id }, facts: { flight: "LH400" } });
     await page.regenerate();
     expect(page.text).toBe("triage heard red, find, pink; calls: 1");
     expect(await page.type("grey", 2)).toBe("triage heard red, grey; calls: 0");
@@ -166,34 +166,6 @@ describe("a user's chats", () => {
   });
 });
 
-const act = fc.record({
-  does: fc.constantFrom("write", "write", "write", "click", "click", "edit", "regenerate", "reload"),
-  text: fc.constantFrom("red", "find Ada", "seat", "seat", "ask", "yes", "no", "forbidden"),
-  at: fc.nat(),
-});
-
-it.each(SENDS)("an opened chat equals what a page saw live that sends %s", async (sends) => {
-  const site = new Site(house, "random");
-  let chats = 0;
-  const property = fc.asyncProperty(fc.array(act, { minLength: 12, maxLength: 12 }), async (acts) => {
-    let page = new StoredPage(site, `${sends}-${++chats}`, sends);
-    await page.sendMessage({ parts: ["one ", "two"].map((text) => ({ type: "text", text })), metadata: { mood: "good" } });
-    for (const { does, text, at } of acts) {
-      const place = 2 * (at % (page.messages.length / 2));
-      const before = structuredClone(page.messages);
-      if (does === "write") await page.type(text);
-      if (does === "click") await page.click(at % 2 === 0);
-      if (does === "edit") await page.type(text, place);
-      if (does === "regenerate") await page.regenerate({ messageId: page.messages[place + 1]?.id ?? "" });
-      if (does === "reload") {
-        page = new StoredPage(site, page.id, sends, (await site.open(page.id)).messages);
-        await page.resumeStream();
-      }
-      // A typed answer can't be taken back. The chat stays as it was.
-      if (page.error?.message.includes("can't be taken back") === true) page = new StoredPage(site, page.id, sends, before);
-      expect(page.error).toBeUndefined();
-      expect((await site.open(page.id)).messages).toEqual(page.shown);
-    }
-  });
-  await fc.assert(property, { seed: Number(process.env["SEED"] ?? 58) + SENDS.indexOf(sends), numRuns: 4, endOnFailure: true });
-});
+it.each(SENDS)("an opened chat equals what a page saw live that sends %s", (sends) =>
+  openedEqualsLive(new Site(house, "random"), sends, ["red", "find Ada", "seat", "seat", "ask", "yes", "no", "forbidden"]),
+);

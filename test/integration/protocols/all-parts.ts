@@ -5,7 +5,9 @@ import OpenAI from "openai";
 import { expect, it, vi } from "vitest";
 import { PICTURE } from "../teams/studio.ts";
 import type { House } from "./house.ts";
+import { openedEqualsLive } from "./opened-chats.ts";
 import { Page } from "./page.ts";
+import { Site } from "./stored-page.ts";
 
 const WAIT_MS = 20_000;
 const THOUGHTS = "Let me see.\n\nThe timetable says.";
@@ -31,6 +33,12 @@ export function allPartsSuite(house: House): void {
     { type: "source-document", title: "Plan", mediaType: "application/pdf" },
     { type: "reasoning", text: "\n\nDone." },
   ];
+
+  it.each(["open", "second"])("is in an opened chat with %s as the page saw it live", (agent) => {
+    const texts = ["think", "draw", "locate", "locate", `render ${house.folder}`, `delegate ${house.folder}`];
+    const site = new Site(house, agent, { history: "stored", agents: [agent] });
+    return agent === "open" ? openedEqualsLive(site, "last", texts, 2) : openedEqualsLive(site, "last", ["think"], 1);
+  });
 
   it("reaches a page while the model thinks, and again after a reload", async () => {
     const [page, file] = [new Page(house, "thoughts", "open"), house.input()];

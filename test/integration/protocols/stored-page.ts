@@ -1,13 +1,6 @@
 /** A page of a stored chat behind `chatHandler`: what `useChat` has, without React. */
 import { type ChatHandlerOptions, type ChatList, chatHandler, type OpenedChat } from "@triad/client";
-import {
-  AbstractChat,
-  type ChatState,
-  DefaultChatTransport,
-  isToolUIPart,
-  lastAssistantMessageIsCompleteWithApprovalResponses,
-  type UIMessage,
-} from "ai";
+import { AbstractChat, type ChatState, DefaultChatTransport, getToolName, isToolUIPart, type UIMessage } from "ai";
 import { expect, vi } from "vitest";
 import type { House } from "./house.ts";
 
@@ -74,9 +67,9 @@ export class StoredPage extends AbstractChat<UIMessage> {
     return this.lastMessage?.id.replace(/^answer-|~.*$/g, "") ?? "";
   }
 
-  /** As JSON has them. */
+  /** As JSON has them. After `resume`, the SDK also keeps the text of a call's input as `rawInput`. */
   get shown(): unknown {
-    return JSON.parse(JSON.stringify(this.messages));
+    return JSON.parse(JSON.stringify(this.messages, (name, value) => (name === "rawInput" ? undefined : value)));
   }
 
   /** @param replaced the place of the message that this one replaces */
@@ -86,12 +79,16 @@ export class StoredPage extends AbstractChat<UIMessage> {
     return this.error?.message ?? this.text;
   }
 
-  /** Does nothing if the last message has no open approval. */
+  /** Answers the open approval, question or tool of the last message, if it has one. */
   async click(approved: boolean): Promise<void> {
-    const asked = this.lastMessage?.parts.filter(isToolUIPart).find(({ state }) => state === "approval-requested");
-    if (asked?.approval === undefined) return;
-    await this.addToolApprovalResponse({ id: asked.approval.id, approved });
-    if (lastAssistantMessageIsCompleteWithApprovalResponses(this)) await this.sendMessage();
+    const tools = this.lastMessage?.parts.filter(isToolUIPart) ?? [];
+    const asked = tools.find(({ state, providerExecuted }) => state === (providerExecuted ? "approval-requested" : "input-available"));
+    if (asked === undefined) return;
+    const call = { tool: getToolName(asked), toolCallId: asked.toolCallId };
+    if (asked.approval !== undefined) await this.addToolApprovalResponse({ id: asked.approval.id, approved });
+    else if (call.tool === "ask") await this.addToolOutput({ ...call, output: "Rome" });
+    else await this.addToolOutput(approved ? { ...call, output: { city: "Rome" } } : { ...call, state: "output-error", errorText: "No." });
+    await this.sendMessage();
   }
 
   shows(text: string): Promise<void> {

@@ -80,7 +80,7 @@ function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly 
 /** The user's message and the answer. Each typed answer to a question adds two more. */
 async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
-  const parts = [...noticeParts(notice), ...(await listed(partsSoFar(id, ports)))];
+  const parts = [...noticeParts(notice), ...(await listed(partsSoFar(id, ports))).map(asAsked)];
   const addressed = (message: UIMessage): UIMessage => ({ ...message, parts: message.parts.map((part) => withAddress(part, files)) });
   const messages: UIMessage[] = [];
   let error: string | undefined;
@@ -92,6 +92,12 @@ async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string
     error = answer.error;
   }
   return { messages, error };
+}
+
+/** A stream hides a call that has its answer, so that the page does not run it again (U3 in ui-chunks.ts). No page runs the calls of an opened chat. */
+function asAsked(part: AnyPart): AnyPart {
+  if (part.type !== "question" || part.tool === undefined) return part;
+  return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
 }
 
 /** What the page had when the person typed this. */

@@ -50,6 +50,7 @@ export const conversationView = z
       .record(z.string(), z.object({ version: whole, task: z.string(), step: whole, agent: z.string() }))
       .describe("For each fact: its version, and the task, step and agent that set it."),
     tasks: z.array(z.object({ task: z.string(), status: taskStatus })),
+    chat: optional(z.object({ id: z.string(), title: z.string(), metadata: facts })).describe("The stored chat of which it is a branch."),
     verified: optional(z.boolean()).describe("Only with `verify`: whether the recomputed hash chain ends in `root`."),
   })
   .meta({ id: "Conversation" });
