@@ -27,7 +27,8 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
   await using browser = await startBrowser();
   if (existsSync(join(folder, "page/thread.tsx"))) {
     const { useStoredChats } = await import("./chat-product.ts");
-    return useStoredChats({ browser, address: String(address).trim(), cluster, screenshots: join(root, ".screenshots") }, checks);
+    await useStoredChats({ browser, address: String(address).trim(), cluster, screenshots: join(root, ".screenshots") }, checks);
+    return;
   }
   const { page, mistakes } = await openPage(browser, String(address).trim());
   await chat(page, cluster, checks);
