@@ -129,8 +129,10 @@ export function checkCall(journal: StepJournal, { name, onDoubt, id, question }:
   if (question !== undefined && (typeof question !== "string" || question === "" || question.length > limits.QUESTION_LENGTH_MAX)) {
     throw new TriadError("TRIAD_STEP_INVALID", `a question must be a text of 1 to ${limits.QUESTION_LENGTH_MAX} characters`);
   }
-  if (within.getStore() === journal)
-    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" is called inside another effect; call it before or after that one`);
+  if (within.getStore() === journal) {
+    const advice = "call it before or after that one. If that one is a tool, give the tool `effect: false`";
+    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" is called inside another effect; ${advice}`);
+  }
 }
 
 /** Stable over attempts, starts and workers. A repetition (`round`) has its own key. */
