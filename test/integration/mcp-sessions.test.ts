@@ -115,6 +115,14 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
   });
 });
 
+test("the model of a hand-written step learns of a lost session by the error of its call", async () => {
+  const ada = new Browsing("http");
+  await ada.say("open cart", "stepwise");
+  sessions.clear();
+  expect(await ada.say("read", "stepwise")).toContain("was lost, so the call was not made");
+  expect(await ada.say("read", "stepwise")).toContain("about:blank");
+});
+
 test("another worker goes on with a session over HTTP. A command ends with its worker, and the model is told", async () => {
   const [overHttp, overStdio] = [new Browsing("http"), new Browsing("stdio")];
   await overHttp.say("open cart");

@@ -329,4 +329,9 @@ describe("the change of a score", () => {
     expect(some((i) => [i, i < 25 ? 0 : 1, i >= 165 ? 0 : 1])).toMatchObject({ comparison: "unclear", up: 25, down: 35 });
     expect(some((i) => [i < 30 ? 0 : i, 1, i < 30 ? 0 : 1])).toMatchObject({ comparison: "no difference", down: 30, conversations: 171 });
   });
+
+  it("is unclear with fewer than 10 conversations, even if all have fallen", () => {
+    const fallen = (length: number) => changeOf(Array.from({ length }, (_, i) => [i, 1, 0] as const))?.comparison;
+    expect([fallen(9), fallen(10)]).toEqual(["unclear", "worse"]);
+  });
 });

@@ -70,6 +70,14 @@ describe.each(FORMS)("%s", (form) => {
     expect(textOf(starts.requests[1] as ModelRequest)).toContain("more characters");
   });
 
+  test("keeps the step's own prompt and the newest round, although they don't fit", async () => {
+    const system = fileOf(0, CONTEXT);
+    const starts = new ToolLoop({ form, rounds: 8, system: () => system }, CONTEXT);
+    expect(await starts.start()).toMatchObject({ output: "done" });
+    expect(starts.requests.map(roundIn)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
+    expect(starts.requests.filter((request) => request.system !== system || request.prompt !== "Read all.").length).toBe(0);
+  });
+
   test("says how many rounds are left out, and keeps the arguments of the others", async () => {
     const starts = new ToolLoop({ form, rounds: 20, argument: fileOf(0), result: () => "ok" }, CONTEXT);
     await starts.start();

@@ -45,5 +45,12 @@ export default defineTeam({
     agent("careful", { scope: "conversation" }, true),
     agent("brief", { scope: "conversation", idleMs: 500 }),
     agent("forgets", {}),
+    defineAgent({
+      name: "stepwise",
+      async step(turn) {
+        const tools = await turn.mcp(serverOf(turn, { scope: "conversation" }));
+        return turn.finish({ output: (await turn.generate({ tools })).text });
+      },
+    }),
   ],
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../../src/core/index.ts";
 import { type AgentConfig, type AnyTeamConfig, defineAgent, defineTeam, defineTool, type TeamDefinition } from "../../src/index.ts";
-import { type AgentRequest, type ModelScript, testConversation } from "../../src/testing.ts";
+import { type AgentRequest, type ModelScript, runStep, testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
 
@@ -160,6 +160,13 @@ describe("a long task", () => {
     expect(rounds.filter((text, i) => !text.startsWith(rounds[i - 1] ?? ""))).toHaveLength(summaries.length);
     expect(Math.max(...chat.modelRequests.map(sizeOf))).toBeLessThanOrEqual(4_000);
     expect(rounds.at(-1)).toMatch(/Pages up to \d+ are read.*Read the book about bees/s);
+  });
+
+  test("streams its answer, and none of its summaries", async () => {
+    const reader = defineAgent({ name: "reader", instructions: "Read.", tools: { read }, contextTokens: 4_000, roundsMax: ROUNDS + 1 });
+    const { deltas, modelRequests } = await runStep(teamOf(reader), "reader", { input: "Read.", model: reading("") });
+    expect(modelRequests.some((request) => isSummary({ ...request, agent: "reader" }))).toBe(true);
+    expect(deltas.join("")).toBe("Done.");
   });
 
   test("goes on with an agent that has a smaller window", async () => {

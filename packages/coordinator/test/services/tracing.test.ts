@@ -167,4 +167,22 @@ describe("a collector", () => {
     server.closeAllConnections();
     server.close();
   });
+
+  test("gets protobuf over HTTP although another protocol is set", async () => {
+    const types: unknown[] = [];
+    const server: Server = createServer((request, response) => {
+      types.push(request.headers["content-type"]);
+      request.resume().on("end", () => response.end());
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    const warn = vi.fn();
+    const traces = new OtlpTraces({ OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" }, warn);
+    traces.send(await traceOf("openai:gpt-5"));
+    await traces.close();
+    expect(new Set(types)).toEqual(new Set(["application/x-protobuf"]));
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('can\'t be "grpc"'));
+    server.closeAllConnections();
+    server.close();
+  });
 });

@@ -1,5 +1,5 @@
 /** Stored chats in the state: their branches, how long they stay, and how many records their pages read. */
-import { type Command, limits, type OpenTask, type StepFinished, type TeamManifest } from "@triad/protocol";
+import { type Command, limits, type OpenTask, SCORING_AGENT, type StepFinished, type TeamManifest } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
@@ -8,6 +8,7 @@ import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
 import { tooEarly } from "../../src/rules/released/older-levels.ts";
+import { chatMessageOf, chatOfTask } from "../../src/rules/state/chat-store.ts";
 import { factsOf } from "../../src/rules/state/facts.ts";
 import { fileFor } from "../../src/rules/state/files.ts";
 import type { StateRecord, TaskRecord } from "../../src/rules/state/records.ts";
@@ -188,6 +189,24 @@ describe("retention", () => {
     state.pass(2 * DAY_MS);
     expect(state.left()).toEqual([]);
   });
+});
+
+it.each([
+  [undefined, "Of the model"],
+  ["Mine", "Mine"],
+])("a chat that its user names %s while a model writes the title is called %s", (title, expected) => {
+  const state = new Chats();
+  const { agents } = manifest();
+  const scorer = { ...agents[0]!, name: SCORING_AGENT, capabilities: {}, scores: [] };
+  const team = manifest({ chats: { title: true }, agents: [...agents, scorer] });
+  state.apply([registerTeam(team), registerWorker("w1", "b2", team)], state.at);
+  state.say("t1");
+  const { key } = state.chat();
+  const titling = chatMessageOf(state.tx, "t1").titling ?? "";
+  if (title !== undefined) state.run({ type: "ChangeChat", chat: key, title });
+  state.run({ type: "Assign", assign: [pick(state, titling, 1, SCORING_AGENT, "w1")] });
+  state.run(finished(state, titling, { output: "Of the model" }));
+  expect([state.task(titling)?.status, chatOfTask(state.tx, state.task("t1"))?.title]).toEqual(["completed", expected]);
 });
 
 it("a cluster of level 3 refuses a team with `chats`", () => {
