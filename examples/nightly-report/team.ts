@@ -1,4 +1,4 @@
-/** A nightly report. It counts the orders since the last report and mails the result exactly once, even after a crash. */
+/** A nightly report. It counts the orders since the last report and mails the result. An idempotency key lets the mail server drop a repeat. */
 import { defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
 
 const SHOP_URL = process.env["SHOP_URL"] ?? "http://127.0.0.1:8082";

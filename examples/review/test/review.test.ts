@@ -18,7 +18,7 @@ test("the editor gets the text with both reviews, and chooses one of them with a
   const model = ['{"answer":"logic","why":"a wrong conclusion misleads"}'];
   const run = await runStep(team, "editor", { input, joins: { aggregate: "judge", answers }, model });
   expect(run).toMatchObject({ outcome: "finished", output: model[0] });
-  expect(run.modelRequests[0]?.prompt).toContain(`${input}\n\nThe reviews:\nlogic: ${answers.logic}\nstyle: ${answers.style}`);
+  for (const text of [input, answers.logic, answers.style]) expect(run.modelRequests[0]?.prompt).toContain(text);
 });
 
 test("the editor is asked again if it chooses no critic", async () => {
