@@ -305,7 +305,7 @@ export function Lanes({ timeline, task, step }: LanesProps) {
       </div>
       <div class="lanes-body">
         <ul class="lane-names" aria-label="Lanes">
-          <li class="quiet">asked</li>
+          <li class="quiet">user</li>
           {layout.agents.map((agent) => (
             <li key={agent}>
               <AgentLink name={agent} />

@@ -63,7 +63,7 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
 function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonly round: RoundWords | undefined; readonly href: string }) {
   const { type, step, by } = event;
   if (type === "observed") return by === CLUSTER_VOICE ? "note of Triad" : "earlier message";
-  if (type === "opened" || type === "ended") return type === "opened" ? "asked" : type;
+  if (type === "opened" || type === "ended") return type === "opened" ? "message" : type;
   const what = round === undefined ? "" : round.isSummary ? "summary, " : "round, ";
   return <a href={href}>{`${what}step ${step}`}</a>;
 }
@@ -76,19 +76,21 @@ interface EventProps {
 }
 
 export function Event({ event, id, isChosen, next }: EventProps) {
-  const { seq, type, task, step, by, text, at, facts, files } = event;
+  const { seq, type, task, step, by, text, at, facts, files, user } = event;
   const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
   const label = `Event ${seq}`;
   return (
     <li id={isChosen === undefined ? undefined : `event-${seq}`} class={`event is-${type} ${isChosen === true ? "is-chosen" : ""}`}>
       <p class="event-head">
-        {type === "ended" ? <TaskStatus status={text.split(":", 1)[0] ?? ""} /> : <strong>{type === "opened" ? "asked" : by}</strong>}
+        {type === "ended" ? <TaskStatus status={text.split(":", 1)[0] ?? ""} /> : <strong>{(type === "opened" && user) || by}</strong>}
         <span class="quiet">
           {seq} · <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} /> · <Ago at={at} />
         </span>
       </p>
       {round !== undefined ? (
         <Round round={next?.text === round.text ? { ...round, text: "" } : round} label={label} />
+      ) : type === "step" && text === "" ? (
+        <p class="quiet">no text for the user</p>
       ) : text === "" || type === "ended" ? null : (
         <LongText text={text} label={label} />
       )}

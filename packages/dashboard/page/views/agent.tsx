@@ -134,7 +134,7 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
         <h2 id="context">Context vector</h2>
         {context.steps === 0 || context.dim === 0 ? (
           <p class="quiet">
-            {context.steps === 0 ? "None yet: no step of this agent was committed." : "None: no step of this agent is kept."}
+            {context.steps === 0 ? "None yet: this agent has not finished a step." : "None: no step of this agent is kept."}
           </p>
         ) : (
           <p>

@@ -159,7 +159,7 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
               ? isRestored
                 ? "no step since this coordinator started"
                 : "no step in the last ten minutes"
-              : `median, from assignment to commit; p99 ${ms(p99)}`
+              : `median, until the result is stored; p99 ${ms(p99)}`
           }
           series={TIMES}
           unit={ms}
