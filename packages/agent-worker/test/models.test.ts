@@ -97,7 +97,13 @@ describe("the tools of an openai-compatible model", () => {
     handler = asks('{"town":"Ely"}');
     const model = await compatible();
     const got = await answerOf(model, { ...request, tools, idempotencyKey: "the-key" }, never);
-    expect(got).toEqual({ text: "", tokensIn: 1, tokensOut: 2, calls: [{ id: "call-1", name: "weather", input: { town: "Ely" } }] });
+    expect(got).toEqual({
+      text: "",
+      answeredBy: "tiny",
+      tokensIn: 1,
+      tokensOut: 2,
+      calls: [{ id: "call-1", name: "weather", input: { town: "Ely" } }],
+    });
     expect(seen[0]?.headers["idempotency-key"]).toBe("the-key");
     expect(seen[0]?.body).toMatchObject({
       tools: [{ type: "function", function: { name: "weather", description: "of a town", parameters: { required: ["town"] } } }],
@@ -130,6 +136,7 @@ describe("an openai-compatible model", () => {
     const model = await compatible({ TRIAD_MODEL_API_KEY: "secret" });
     expect(await answerOf(model, { ...request, system: "be brief", temperature: 0, outputTokensMax: 20 }, never)).toEqual({
       text: "hi there",
+      answeredBy: "tiny",
       tokensIn: 11,
       tokensOut: 3,
     });
@@ -149,6 +156,7 @@ describe("an openai-compatible model", () => {
     const pieces: string[] = [];
     expect(await answerOf(await compatible(), request, never, (piece) => pieces.push(piece))).toEqual({
       text: "hi there",
+      answeredBy: "tiny",
       tokensIn: 11,
       tokensOut: 2,
     });
@@ -200,7 +208,7 @@ describe("an openai-compatible model", () => {
     const pieces: string[] = [];
     const got = await answerOf(await compatible(), { ...request, tools }, never, (piece) => pieces.push(piece));
     const calls = [{ id: "call-1", name: "weather", input: { town: "Ely" } }];
-    expect([got, pieces]).toEqual([{ text: "let me look", tokensIn: 9, tokensOut: 4, calls }, ["let me look"]]);
+    expect([got, pieces]).toEqual([{ text: "let me look", answeredBy: "tiny", tokensIn: 9, tokensOut: 4, calls }, ["let me look"]]);
   });
 
   test("fails if a stream breaks off, and does not return part of an answer", async () => {
