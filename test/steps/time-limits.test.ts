@@ -1,10 +1,25 @@
 /** A sleep can limit the time of any call, and later starts take the same way. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
+
+/** A millisecond passes with each turn of the event loop, so that a busy machine does not change the order of the timers. */
+function countTurnsAsTime(): void {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const turn = (): void => {
+    vi.advanceTimersByTime(1);
+    next = setImmediate(turn);
+  };
+  let next = setImmediate(turn);
+  onTestFinished(() => {
+    clearImmediate(next);
+    vi.useRealTimers();
+  });
+}
 
 test.each(["nothing else happens", "the worker is lost", "the cluster ends the sleep first"])(
   "a sleep limits a call if %s",
   async (what) => {
+    countTurnsAsTime();
     const done: string[] = [];
     const team = teamOf(["clerk"], async (turn) => {
       const after = async (name: string, ms: number): Promise<string> =>
