@@ -31,9 +31,12 @@ test.each(["nothing else happens", "the worker is lost", "the cluster ends the s
     });
     const cluster = new SmallCluster(team);
     let commands = 0;
-    cluster.onCommand = () => void (++commands === 4 && what === "the worker is lost" && cluster.lose());
+    cluster.onCommand = () => {
+      commands++;
+      if (commands === 3 && what === "the cluster ends the sleep first") setTimeout(() => expect(cluster.passTime()).toBe(true), 50);
+      if (commands === 4 && what === "the worker is lost") cluster.lose();
+    };
     cluster.open("t", "x");
-    if (what === "the cluster ends the sleep first") setTimeout(() => expect(cluster.passTime()).toBe(true), 50);
     expect([await cluster.settle("t"), cluster.task("t").output, done]).toEqual([true, "late", ["late"]]);
     // The log has the sleep's end where the code was told.
     const seqs = cluster.state.effects("t", 1, 0).flatMap(({ name, seq }) => (seq === undefined ? [] : [[name, seq] as const]));

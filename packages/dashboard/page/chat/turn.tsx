@@ -187,7 +187,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
           <p class="quiet">
             <strong>{live.agent}</strong> · step {live.step}
           </p>
-          <div class="live-text">
+          <div>
             <Markdown text={live.text} label="Answer so far" />
           </div>
         </div>
