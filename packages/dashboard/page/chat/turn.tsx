@@ -187,9 +187,7 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
           <p class="quiet">
             <strong>{live.agent}</strong> · step {live.step}
           </p>
-          <div>
-            <Markdown text={live.text} label="Answer so far" />
-          </div>
+          <Markdown text={live.text} label="Answer so far" />
         </div>
       )}
       {isOver ? answersIn(last + 1) : <OpenQuestions task={task} version={version} />}
