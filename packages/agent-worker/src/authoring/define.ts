@@ -3,7 +3,7 @@
  * coordinators: whether the step size alpha keeps the proven bound.
  */
 
-import { getCallSites } from "node:util";
+import util from "node:util";
 import {
   CLIENT_PROTOCOLS,
   durationMs,
@@ -214,7 +214,8 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
       );
     }
   }
-  const caller = getCallSites(2)[1]?.scriptName ?? "";
+  // An old Node lacks this function, and must get far enough to be told which version Triad needs.
+  const caller = util.getCallSites?.(2)[1]?.scriptName ?? "";
   const agents = team.agents.map(({ variants = {}, workspace: declared, ...agent }, i): AgentDefinition => {
     const viewAsked = (config.agents[i] as AgentConfig | undefined)?.view;
     const { embedding } = team;
