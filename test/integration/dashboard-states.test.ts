@@ -138,7 +138,7 @@ describe("a conversation", () => {
     await refuse(page, "/v1/conversations/c-1");
     h.api.step = async () => stepOf(h, "hotels");
     await page.goto(`${new URL(page.url()).origin}/${hash}`);
-    await page.getByText("chain was not checked").waitFor();
+    await page.getByText("transcript not checked").waitFor();
     await page.getByText("no /v1/conversations/c-1 today").waitFor();
     await page.getByRole("heading", { name: "Step 1" }).waitFor();
   });
