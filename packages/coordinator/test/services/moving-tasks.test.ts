@@ -10,6 +10,7 @@ it.each([
   [12, "one by one"],
   [30, "one by one"],
   [30, "all at once"],
+  [90, "worker by worker"],
 ])("gives each of three workers a fifth of %i tasks whose rounds end %s", async (count, how) => {
   const one = new SingleCoordinator();
   const send = async (...commands: readonly Command[]): Promise<void> => {
@@ -18,11 +19,12 @@ it.each([
     await done;
   };
   const tasks = Array.from({ length: count }, (_, n) => `t${n}`);
+  const workerOf = (task: string): string => one.state.task(task)?.step?.members[0]?.worker ?? "";
+  const batchOf = (task: string): string => (how === "one by one" ? task : how === "all at once" ? "" : workerOf(task));
   const round = async (): Promise<readonly string[]> => {
-    const ends = tasks.map((task) => finished(one.state, task, { round: "{}", goesOn: "round" }));
-    if (how === "all at once") await send(...ends);
-    else for (const end of ends) await send(end);
-    return tasks.map((task) => one.state.task(task)?.step?.members[0]?.worker ?? "");
+    for (const batch of Map.groupBy(tasks, batchOf).values())
+      await send(...batch.map((task) => finished(one.state, task, { round: "{}", goesOn: "round" })));
+    return tasks.map(workerOf);
   };
   one.lead();
   one.release();

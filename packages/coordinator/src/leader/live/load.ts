@@ -14,6 +14,9 @@ export class Load {
   private readonly picked = new Map<string, readonly Assignment[]>();
   private readonly counts = new StepCounts();
   private readonly bySpace = new Map<string, number>();
+  /** The state still has the step before a pick, although it has ended. These are the worker of that step, and the number of such steps by worker. */
+  private readonly workersBefore = new Map<Assignment, string>();
+  private readonly endedByWorker = new Map<string, number>();
 
   constructor(index: LiveIndex, waiting: WaitingQueue) {
     this.index = index;
@@ -26,7 +29,17 @@ export class Load {
       this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
       this.counts.add(pick.agent, pick.worker, 1);
       addTo(this.bySpace, spaceOf(pick.task), 1);
+      const before = this.workerBefore(pick);
+      if (before === undefined) continue;
+      this.workersBefore.set(pick, before);
+      addTo(this.endedByWorker, before, 1);
     }
+  }
+
+  private workerBefore(pick: Assignment): string | undefined {
+    const step = this.index.workingTasks().get(pick.task)?.step;
+    const member = step != null && step.n < pick.step ? step.members[pick.member] : undefined;
+    return member?.state === "assigned" ? member.worker : undefined;
   }
 
   /** Call this when the picks' entry was applied or can no longer be. */
@@ -36,6 +49,9 @@ export class Load {
       if (!all.includes(pick)) continue;
       this.counts.add(pick.agent, pick.worker, -1);
       addTo(this.bySpace, spaceOf(pick.task), -1);
+      const before = this.workersBefore.get(pick);
+      if (before !== undefined) addTo(this.endedByWorker, before, -1);
+      this.workersBefore.delete(pick);
       if (all.length === 1) this.picked.delete(pick.task);
       else this.picked.set(pick.task, all.toSpliced(all.indexOf(pick), 1));
     }
@@ -46,9 +62,7 @@ export class Load {
   }
 
   clear(): void {
-    this.picked.clear();
-    this.counts.clear();
-    this.bySpace.clear();
+    for (const part of [this.picked, this.counts, this.bySpace, this.workersBefore, this.endedByWorker]) part.clear();
   }
 
   isPicked(task: string, step: number, member: number): boolean {
@@ -90,8 +104,10 @@ export class Load {
     return this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there);
   }
 
+  /** A task counts once. If its ended step counted too, a worker that reports many ends at once would look twice as busy, and lose its conversations. */
   stepsOfWorker(worker: string, extra: readonly Assignment[]): number {
-    return this.index.heldBy(worker).size + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);
+    const running = this.index.heldBy(worker).size - (this.endedByWorker.get(worker) ?? 0);
+    return running + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);
   }
 }
 
