@@ -1,7 +1,7 @@
 /** The trials of `bench elastic`. They run in this order on one cluster, which begins with one worker. Each gives one row of the table. */
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually, type TestCluster } from "@triad/testkit";
-import { medianAndRange } from "../shared/statistics.ts";
+import { median, medianAndRange } from "../shared/statistics.ts";
 import { conversationOf, type Job, type Jobs } from "./jobs.ts";
 
 export interface Trial {
@@ -28,6 +28,8 @@ const ROUNDS = 50;
 const HOUR_MS = 3_600_000;
 /** The load is doubled until the rounds per second grow by less than this. */
 const GAIN_MIN = 1.15;
+/** The best load and the overload take turns, because the speed of a shared host changes within minutes. */
+const TURNS = 3;
 
 async function triad({ cluster }: Trial, ...args: readonly string[]): Promise<{ readonly cut?: number }> {
   const { code, stdout, stderr } = await cluster.cli([...args, "--data-dir", cluster.dataDir, "--json"], HOUR_MS);
@@ -99,28 +101,39 @@ async function roundsDuring({ jobs }: Trial, work: () => Promise<unknown>): Prom
   };
   await work();
   const { length } = times;
-  await until("the other task has gone on", () => times.length > length + 1);
+  await until("the other tasks have gone on", () => times.length > length + 1);
   jobs.onRound = () => undefined;
   return times;
 }
 
-/** Another task makes rounds without a pause meanwhile. Its longest round is the stall. It then runs as long again, which shows the noise of the machine. */
+/** Runs one task after another, whose model answers at once, while `work` runs. */
+async function besideTasks<T>({ cluster, jobs }: Trial, work: () => Promise<T>): Promise<T> {
+  let isOver = false;
+  const running = async (): Promise<void> => {
+    while (!isOver) for (const { task } of await jobs.submit(cluster, 1, ROUNDS, 0)) await cluster.outcome(task, HOUR_MS);
+  };
+  const [result] = await Promise.all([work().finally(() => (isOver = true)), running()]);
+  return result;
+}
+
+/** The longest time between two rounds of the other tasks is the stall. They then run as long again, which shows the noise of the machine. */
 export async function deletion(trial: Trial): Promise<Row> {
   const { cluster, jobs, longRounds } = trial;
   await jobs.finish(cluster);
   const [long] = (await jobs.submit(cluster, 1, longRounds, 0)) as [Job];
   await cluster.outcome(long.task, HOUR_MS);
-  const [other] = (await jobs.submit(cluster, 1, Number.POSITIVE_INFINITY, 0)) as [Job];
-  await until("the other task is under way", () => other.asked > 20);
   const { term } = await cluster.steady();
-  const sinceMs = performance.now();
-  const during = await roundsDuring(trial, async () => {
-    const { status } = await cluster.ask("DELETE", `/v1/conversations/${conversationOf(long)}`, { tryMs: HOUR_MS });
-    if (status >= 300) throw new Error(`the deletion was answered with ${status}`);
+  const warm = jobs.rounds + 2 * ROUNDS;
+  const { during, tookMs, after } = await besideTasks(trial, async () => {
+    await until("the other tasks are under way", () => jobs.rounds > warm);
+    const sinceMs = performance.now();
+    const during = await roundsDuring(trial, async () => {
+      const { status } = await cluster.ask("DELETE", `/v1/conversations/${conversationOf(long)}`, { tryMs: HOUR_MS });
+      if (status >= 300) throw new Error(`the deletion was answered with ${status}`);
+    });
+    const tookMs = performance.now() - sinceMs;
+    return { during, tookMs, after: await roundsDuring(trial, () => pause(tookMs)) };
   });
-  const tookMs = performance.now() - sinceMs;
-  const after = await roundsDuring(trial, () => pause(tookMs));
-  await jobs.finish(cluster);
   const elections = (await cluster.steady()).term - term;
   const rounds = `a round of another task took ${medianAndRange(during)} ms, and ${medianAndRange(after)} ms afterwards`;
   return {
@@ -143,21 +156,38 @@ function roundsPerSecond(trial: Trial, count: number): Promise<number> {
   });
 }
 
+/** The number of open tasks at which the cluster makes the most rounds a second, and those rounds. */
+async function bestLoad(trial: Trial): Promise<{ readonly count: number; readonly rate: number }> {
+  let best = { count: 0, rate: 0 };
+  for (let count = trial.tasks, before = -1; best.rate > before * GAIN_MIN; count *= 2) {
+    before = best.rate;
+    const rate = await roundsPerSecond(trial, count);
+    if (rate > best.rate) best = { count, rate };
+  }
+  return best;
+}
+
 /** The cluster can carry the tasks that it serves at its best without a wait. Leaves ten times as many open. */
 export async function overload(trial: Trial): Promise<Row> {
+  const { cluster, jobs, thinkMs } = trial;
   await triad(trial, "scale", "workers", "2");
-  let best = 0;
-  for (let count = trial.tasks, before = -1; best > before * GAIN_MIN; count *= 2) {
-    before = best;
-    best = Math.max(best, await roundsPerSecond(trial, count));
+  const best = await bestLoad(trial);
+  const count = Math.max(jobs.open.length, Math.ceil((10 * best.rate * thinkMs) / 1_000));
+  const { term } = await cluster.view();
+  const [rates, ratios]: [number[], number[]] = [[], []];
+  for (let turn = 0; turn < TURNS; turn++) {
+    const lost = await jobs.finish(cluster);
+    if (lost > 0) throw new Error(`${lost} tasks did not complete`);
+    const rate = await roundsPerSecond(trial, best.count);
+    rates.push(rate);
+    ratios.push((await roundsPerSecond(trial, count)) / rate);
   }
-  const count = Math.max(trial.jobs.open.length, Math.ceil((10 * best * trial.thinkMs) / 1_000));
-  const rate = await roundsPerSecond(trial, count);
+  const elections = (await cluster.view()).term - term;
   return {
     what: "rounds a second at 10 times the load that the cluster can carry",
     target: "at least 0.9 of its best",
-    measured: `${rate.toFixed(1)} with ${count} tasks, ${(rate / best).toFixed(2)} of ${best.toFixed(1)}`,
-    isMet: rate >= 0.9 * best,
+    measured: `with ${count} tasks, ${medianAndRange(ratios, 2)} of the ${medianAndRange(rates)} with ${best.count} tasks; ${elections} elections`,
+    isMet: median(ratios) >= 0.9,
   };
 }
 
