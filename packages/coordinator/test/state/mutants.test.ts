@@ -35,8 +35,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "two tasks of a conversation run at once",
     file: `${STATE}/task-lifecycle.ts`,
-    find: "if (isFree(app.tx, conversation))",
-    replace: "if (conversation.queue.length === 0)",
+    find: "!isUnchecked(task) && isFree(app.tx, conversation))",
+    replace: "!isUnchecked(task))",
   },
   {
     name: "chunk removed although another record refers to it",
