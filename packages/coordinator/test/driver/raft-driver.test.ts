@@ -1,5 +1,5 @@
 import { EventQueue, SeededRandom, VirtualClock, VirtualDisk, VirtualNetwork, VirtualProcess } from "@triad/testkit";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { WriteAheadLog } from "../../src/log/disk/wal.ts";
 import { COMMIT_NEWS_MS } from "../../src/log/driver/commit-news.ts";
 import type { ReadIndexError, SoftStateReport } from "../../src/log/driver/ports.ts";
@@ -107,6 +107,27 @@ describe("the Raft driver", () => {
     for (let count = 0; count < 50; count++) target.leader().driver.propose(bytes(`${count}`));
     target.run(0.05);
     expect(target.network.sent - before).toBe(2);
+  });
+
+  it("lets the event loop go on while it applies a backlog", () => {
+    const target = cluster();
+    target.run(1000);
+    const { driver, clock, committed } = target.leader();
+    // Applying an entry takes 4 ms.
+    const nowMs = clock.monotonicMs.bind(clock);
+    vi.spyOn(clock, "monotonicMs").mockImplementation(() => nowMs() + 4 * committed.length);
+    const soon = clock.soon.bind(clock);
+    const applied: number[] = [];
+    vi.spyOn(clock, "soon").mockImplementation((run) =>
+      soon(() => {
+        const before = committed.length;
+        run();
+        applied.push(committed.length - before);
+      }),
+    );
+    for (let count = 0; count < 20; count++) driver.propose(bytes("a".repeat(5_000)));
+    target.run(200);
+    expect([committed.length, Math.max(...applied)]).toEqual([20, 3]);
   });
 
   it("commits nothing before a majority has it on disk", () => {

@@ -1,6 +1,6 @@
 /** An overloaded leader: running tasks go first, new ones wait, and a limit for waiting refuses further ones. */
 import type { Command, CommandResult } from "@triad/protocol";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
 import { finished, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
@@ -45,6 +45,16 @@ it("plans a command of a running task before a burst of new tasks, but leaves th
   const ticks = Array.from({ length: 300 }, (): Command => ({ type: "Tick" }));
   const results = await send(...ticks, openTask("one-more"));
   expect([results.at(-1)?.index, one.state.task("one-more")?.phase]).toEqual([results[0]?.index, "open"]);
+});
+
+it("makes smaller entries on a slow processor, and leaves new tasks their share of them", async () => {
+  const { one, send } = await leader();
+  vi.spyOn(one.clock, "monotonicMs").mockImplementation(() => ++one.clock.now);
+  const ticks = Array.from({ length: 40 }, (): Command => ({ type: "Tick" }));
+  const results = await send(...ticks, openTask("new"));
+  const first = results.filter(({ index }) => index === results[0]?.index);
+  expect(first).toEqual([...results.slice(0, 3), results.at(-1)]);
+  expect(results.every(({ outcome }) => outcome === "ok")).toBe(true);
 });
 
 it.each([

@@ -8,7 +8,7 @@ import type { DurableLog, RaftBus, RaftDriverCallbacks, SnapshotCarrier } from "
 export interface RaftDriverLimits {
   /** Entry bytes in one append. Leaves room in a frame of 256 KiB for a second message and for the headers of small entries. */
   readonly messageBytesMax: number;
-  /** Entry bytes handed to `onCommitted` in one call. */
+  /** Entry bytes handed to `onCommitted` in one call, unless a single entry is larger. A pass can end only between two calls. */
   readonly committedBytesMax: number;
   /** Bytes that a leader has appended but not applied. Above this, proposals are refused as busy. */
   readonly uncommittedBytesMax: number;
@@ -19,7 +19,7 @@ export interface RaftDriverLimits {
 
 export const LIMITS_DEFAULT: RaftDriverLimits = {
   messageBytesMax: 128 * 1024,
-  committedBytesMax: 1024 * 1024,
+  committedBytesMax: 8 * 1024,
   uncommittedBytesMax: 32 * 1024 * 1024,
   inflightMessagesMax: 256,
   inflightBytesMax: 4 * 1024 * 1024,
