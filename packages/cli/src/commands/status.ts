@@ -2,6 +2,7 @@
 import { type CoordinatorView, clusterFaults, clusterHealth, type HealthState, messageOf } from "@triad/protocol/words";
 import { withLogs } from "../cluster/known-logs.ts";
 import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
+import { sizeText } from "../doctor/finding.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note, type Style, styled, table } from "../output.ts";
 import { showVersions } from "./versions.ts";
@@ -15,7 +16,7 @@ function roleOf({ role, learner }: CoordinatorView): string {
 }
 
 function diskOf({ diskFreeBytes, diskFull }: CoordinatorView): string {
-  const text = diskFreeBytes === undefined ? "—" : `${(diskFreeBytes / 2 ** 30).toFixed(1)} GiB`;
+  const text = diskFreeBytes === undefined ? "—" : sizeText(diskFreeBytes);
   return diskFull === true ? styled("red", text) : text;
 }
 
