@@ -94,14 +94,16 @@ function diskMib(folder: string): number {
   return files.reduce((sum, name) => sum + statSync(join(folder, name)).blocks * 512, 0) / 2 ** 20;
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { submitted: { type: "string", default: "100000" } } });
+const options = { submitted: { type: "string", default: "100000" }, help: { type: "boolean" } } as const;
+const { values, positionals } = parseArgs({ allowPositionals: true, options });
 const submitted = Number(values.submitted);
 const counts = positionals.length > 0 ? positionals.map(Number) : COUNTS;
-if (!(submitted >= 1) || !counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0))) {
+const isValid = submitted >= 1 && counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0));
+if (!isValid || values.help === true) {
   process.stderr.write(
     `bench waiting [--submitted N] [COUNT…]: the numbers of waiting tasks, in rising order (default ${COUNTS.join(" ")})\n`,
   );
-  process.exit(2);
+  process.exit(isValid ? 0 : 2);
 }
 const row = (cells: readonly (string | number)[]): unknown => process.stdout.write(`| ${cells.join(" | ")} |\n`);
 const folder = mkdtempSync(join(tmpdir(), "triad bench "));
