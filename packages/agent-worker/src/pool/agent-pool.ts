@@ -4,8 +4,9 @@
  * - P1: A fence is accepted once. A second dispatch of it is dropped while the step is held, and for ENDED_FENCES_MS after it ended.
  * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it may still be committed.
  * - P3: A conversation keeps its thread while that thread is up, because the thread has its history and its sessions.
+ * - P4: A permission for a call that comes after a long silence is asked for once more. Another worker may have made the call meanwhile.
  */
-import { CHECK_STEP, type CommandResult, type DispatchItem, type ViewReport } from "@triad/protocol";
+import { CHECK_STEP, type CommandResult, type DispatchItem, limits, type ViewReport } from "@triad/protocol";
 import type { ActorInput, ActorOutput } from "../core/index.ts";
 import { commandOfDeath, commandOfOutcome } from "../effects/step-command.ts";
 import type {
@@ -48,6 +49,9 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   /** Actors that wait for a ready thread. */
   private waitingForThread: string[] = [];
   private running = 0;
+  /** P4. When the last record was answered, and when the last long time without an answer ended. */
+  private answeredMs = Number.NEGATIVE_INFINITY;
+  private silenceEndedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: AgentPoolOptions) {
     this.options = options;
@@ -153,11 +157,26 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted) return { outcome: "fenced" };
     this.options.fullAgents?.recorded(command, step, this.steps);
-    const result = await this.options.sink.record(command, bytes, isApart);
+    const result = await this.confirmed(command, bytes, isApart);
     if (result.outcome === "fenced" || result.outcome === "ended") this.abort([fence]);
     else if (result.effect?.parked === true) step.aborted = true;
     if (command.type === "EffectIntended") step.lastEffect = Math.max(step.lastEffect, command.n);
     return result;
+  }
+
+  /** Follows P4. A busy leader answers late too, but it is not silent. So it gets no second command. */
+  private async confirmed(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
+    const { clock, sink } = this.options;
+    const sentMs = clock.monotonicMs();
+    const result = await sink.record(command, bytes, isApart);
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.answeredMs > limits.WORKER_LOST_MS) this.silenceEndedMs = nowMs;
+    this.answeredMs = nowMs;
+    const isOwnCall = command.type === "EffectIntended" && command.question === undefined && command.call === undefined;
+    if (!isOwnCall || result.effect?.parked !== false || this.silenceEndedMs - sentMs <= limits.WORKER_LOST_MS) return result;
+    if (this.steps.get(command.fence)?.aborted !== false) return { outcome: "fenced" };
+    const again = await sink.record(command, bytes, isApart);
+    return again.outcome === "fenced" || again.outcome === "ended" ? again : result;
   }
 
   ended(fence: number, outcome: StepOutcome): void {

@@ -152,6 +152,35 @@ describe("an effect of a step", () => {
     expect(commands.length).toBe(isOpen ? 1 : 0);
   });
 
+  const allowed: CommandResult = { outcome: "ok", effect: { round: 0, parked: false } };
+
+  test.each<[CommandResult, CommandResult, number[]]>([
+    [{ outcome: "fenced" }, { outcome: "fenced" }, [1]],
+    [{ ...allowed, outcome: "duplicate" }, allowed, []],
+  ])("that is allowed after a long silence asks again, and follows the answer %j", async (second, result, aborted) => {
+    const { pool, threads, answers, clock } = bench();
+    pool.deliver(itemOf(1, "a", ""));
+    const recorded = pool.record(intent(1), 100);
+    await clock.advance(20_000);
+    answers[0]?.answer(allowed);
+    await clock.advance(20_000);
+    expect(answers.map(({ command }) => command)).toEqual([intent(1), intent(1)]);
+    answers[1]?.answer(second);
+    expect([await recorded, threads.aborted]).toEqual([result, aborted]);
+  });
+
+  test("does not ask a leader again that is slow but not silent", async () => {
+    const { pool, answers, clock } = bench();
+    const fences = [1, 2, 3, 4];
+    for (const fence of fences) pool.deliver(itemOf(fence, "a", "", { conversation: `c${fence}` }));
+    const recorded = Promise.all(fences.map((fence) => pool.record(intent(fence), 100)));
+    for (const fence of fences) {
+      await clock.advance(1_500);
+      answers[fence - 1]?.answer(allowed);
+    }
+    expect([await recorded, answers.length]).toEqual([fences.map(() => allowed), 4]);
+  });
+
   test("is not recorded if the step is not running or was aborted", async () => {
     const { pool, answers } = bench();
     expect(await pool.record(intent(7), 100)).toEqual({ outcome: "fenced" });
