@@ -1,13 +1,16 @@
 /**
  * Measures what a call of another agent costs compared with a hand-off, and how long a fan-out to a hundred agents takes compared with the slowest of them.
- * Runs on a cluster of three coordinators: `node bench/calls.ts [--rounds 5]`. Checks no limits.
+ * Runs on a cluster of three coordinators: `scripts/triad bench calls [--rounds 5]`. Checks no limits.
  */
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 import { READERS } from "./teams/calls.ts";
+
+exitWithHelpIfAsked(import.meta.filename);
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "5" } } });
 const STEPS = 30;

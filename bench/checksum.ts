@@ -2,9 +2,12 @@
  * Compares checksums for the log's records: the native CRC-32 of node:zlib, and CRC-32C in JavaScript (slicing by 8, the fastest way without an add-on). Prints
  * time and throughput by record size.
  *
- *     node bench/checksum.ts
+ *     scripts/triad bench checksum
  */
 import { crc32 } from "node:zlib";
+import { exitWithHelpIfAsked } from "./shared/help.ts";
+
+exitWithHelpIfAsked(import.meta.filename);
 
 const CASTAGNOLI = 0x82f63b78;
 const BYTES_PER_SIZE = 4e7;

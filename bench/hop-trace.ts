@@ -3,16 +3,19 @@
  * (path/hop-probe.ts). This program then follows each hop of a conversation through these records. The probe itself costs a few per cent, so
  * use `bench path` for total times.
  *
- *     node bench/hop-trace.ts [CHAINS]
+ *     scripts/triad bench hop-trace [CHAINS]
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestCluster } from "@triad/testkit";
 import { followHop, type Notes, STAGES, type Step } from "./path/hop-stages.ts";
+import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { LONG_HOPS, Load } from "./shared/load.ts";
 import { cpuUs } from "./shared/processes.ts";
 import { median, quantile } from "./shared/statistics.ts";
+
+exitWithHelpIfAsked(import.meta.filename);
 
 const [chains = 6] = process.argv.slice(2).map(Number);
 const SETTLE_MS = 3_000;

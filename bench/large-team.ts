@@ -2,7 +2,7 @@
  * Measures what a large team costs: its manifest, its registration on one coordinator, and the leader's decisions with 1,000 running tasks, for each way to
  * choose a step's agent. Runs in one process and thread without a network. Results are medians of processor time, so they are also valid on a busy machine.
  *
- *     node bench/large-team.ts [AGENTS…]
+ *     scripts/triad bench large-team [AGENTS…]
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -30,6 +30,9 @@ import {
   type StepFinished,
   type TeamManifest,
 } from "../packages/protocol/src/index.ts";
+import { exitWithHelpIfAsked } from "./shared/help.ts";
+
+exitWithHelpIfAsked(import.meta.filename);
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [100, 1_000, 10_000];
 const UNDER_WAY = 1_000;

@@ -1,6 +1,6 @@
 /**
  * Measures how long a coordinator takes to start with a large log. Creates a log and an applied state of the given size in a temporary folder, then opens them
- * as a start does. `node bench/recovery.ts [--mb 1024] [--behind 10000] [--json FILE]`. Only measures, checks nothing.
+ * as a start does. `scripts/triad bench recovery [--mb 1024] [--behind 10000] [--json FILE]`. Only measures, checks nothing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
@@ -16,6 +16,9 @@ import type { Entry } from "../packages/coordinator/src/raft/types.ts";
 import { takeCheckpoint } from "../packages/coordinator/src/rules/state/checkpoint.ts";
 import type { StateRecord } from "../packages/coordinator/src/rules/state/records.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
+import { exitWithHelpIfAsked } from "./shared/help.ts";
+
+exitWithHelpIfAsked(import.meta.filename);
 
 const ENTRY_BYTES = 1_024;
 const BATCH_ENTRIES = 256;

@@ -30,6 +30,8 @@ const HOUR_MS = 3_600_000;
 const GAIN_MIN = 1.15;
 /** The best load and the overload take turns, because the speed of a shared host changes within minutes. */
 const TURNS = 3;
+/** Under overload, rounds come in waves of about ten seconds. So a turn is measured this many times as long as a step of the search for the best load. */
+const LONGER_IN_TURNS = 3;
 
 async function triad({ cluster }: Trial, ...args: readonly string[]): Promise<{ readonly cut?: number }> {
   const { code, stdout, stderr } = await cluster.cli([...args, "--data-dir", cluster.dataDir, "--json"], HOUR_MS);
@@ -175,12 +177,13 @@ export async function overload(trial: Trial): Promise<Row> {
   const count = Math.max(jobs.open.length, Math.ceil((10 * best.rate * thinkMs) / 1_000));
   const { term } = await cluster.view();
   const [rates, ratios]: [number[], number[]] = [[], []];
+  const longer = { ...trial, measureMs: LONGER_IN_TURNS * trial.measureMs };
   for (let turn = 0; turn < TURNS; turn++) {
     const lost = await jobs.finish(cluster);
     if (lost > 0) throw new Error(`${lost} tasks did not complete`);
-    const rate = await roundsPerSecond(trial, best.count);
+    const rate = await roundsPerSecond(longer, best.count);
     rates.push(rate);
-    ratios.push((await roundsPerSecond(trial, count)) / rate);
+    ratios.push((await roundsPerSecond(longer, count)) / rate);
   }
   const elections = (await cluster.view()).term - term;
   return {
