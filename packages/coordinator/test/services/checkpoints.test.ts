@@ -96,8 +96,14 @@ describe("a checkpoint", () => {
     for (const [name, value] of Object.entries(almost)) expect(isCheckpointDue({ ...almost, [name]: value + 1 }), name).toBe(true);
   });
 
+  it("is due after fewer records while a long task is removed", () => {
+    const since = { commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS_REMOVING };
+    expect([isCheckpointDue(since), isCheckpointDue({ ...since, isRemoving: true })]).toEqual([false, true]);
+  });
+
   it("is due at a released level without regard to records", () => {
-    for (const rules of RELEASED) expect(rules.isCheckpointDue({ commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS })).toBe(false);
+    const since = { commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS, isRemoving: true };
+    for (const rules of RELEASED) expect(rules.isCheckpointDue(since)).toBe(false);
   });
 
   it("is triggered by a single entry from the leader if no other command comes", async () => {
