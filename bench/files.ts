@@ -16,7 +16,8 @@ import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const JPEG = Buffer.from("ffd8ffe000104a46494600", "hex");
+/** The header of a JPEG of 1,024 by 768 pixels. Without a size, each photo would be sent to the converter. */
+const JPEG = Buffer.from("ffd8ffe000104a46494600010100000100010000ffc00011080300040003012200021101031101", "hex");
 const PHOTO_BYTES = 200_000;
 /** Old pictures drop out ten at once, so each range has whole tens. */
 const RANGES = [20, 100, 500];
