@@ -125,13 +125,13 @@ it("the outcome is unknown after 2 s if the log stands still, and after 8 s if i
   expect(await proposeIn({})).toMatchObject({ result: { code, message: expect.stringContaining("at work") }, ms: 8_000 });
 });
 
-it("a leader that is 2 s behind refuses new tasks, and takes other commands", async () => {
+it("a leader that is 5 s behind refuses new tasks, and takes other commands", async () => {
   const clock = Object.assign(new NodeClock(), { soon: () => undefined });
   const queue = new ProposalQueue({ clock, leads: () => true } as never);
   const outcomeOf = (command: Parameters<typeof queue.propose>[0]): Promise<unknown> =>
     Promise.race([queue.propose(command).catch(({ reason }) => reason), Promise.resolve().then(() => "waits")]);
   expect(await outcomeOf(openTask("t1"))).toBe("waits");
-  vi.advanceTimersByTime(2_000);
+  vi.advanceTimersByTime(5_000);
   expect(await outcomeOf(openTask("t2"))).toBe("waits");
   vi.advanceTimersByTime(1);
   expect(await outcomeOf(openTask("t3"))).toBe("busy");
