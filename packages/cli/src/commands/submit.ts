@@ -33,12 +33,15 @@ export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
   readonly json?: boolean;
 }
 
+/** An election is over before this time. */
+const SLOW_MS = 3_000;
+
 export async function runSubmit(text: string, flags: SubmitFlags): Promise<number> {
   const request = requestOf(text, flags);
   checkFiles(flags.file ?? []);
   const client = await connectCluster(flags);
   const files = await uploadFiles(client, flags.file ?? [], spaceOf(flags.conversation ?? ""));
-  const task = await client.submit(files.length === 0 ? request : { ...request, files }, { follow: flags.stream === true });
+  const task = await withNoteIfSlow(client.submit(files.length === 0 ? request : { ...request, files }, { follow: flags.stream === true }));
   if (flags.startAt !== undefined) return laterTask(task, flags);
   if (process.stderr.isTTY) note(`task ${task.id} in conversation ${task.conversation}`);
   const ended = new AbortController();
@@ -62,6 +65,13 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   if (streamed?.midLine) data("");
   note(errorLine(new TaskFailedError(view)));
   return EXIT.failed;
+}
+
+/** The client repeats a refused request for half a minute. A person at a terminal should know that. */
+function withNoteIfSlow(submitted: Promise<Task>): Promise<Task> {
+  if (!process.stderr.isTTY) return submitted;
+  const timer = setTimeout(() => note("the cluster has not accepted the task yet; still trying. `triad status` may say why"), SLOW_MS);
+  return submitted.finally(() => clearTimeout(timer));
 }
 
 /** A task that starts later is not waited for. */
