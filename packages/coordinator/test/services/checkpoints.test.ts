@@ -7,10 +7,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Entry } from "../../src/raft/types.ts";
 import { RELEASED } from "../../src/rules/released/rules.ts";
-import { isCheckpointDue, stateHashAt } from "../../src/rules/state/checkpoint.ts";
+import { Checkpoints, isCheckpointDue, stateHashAt } from "../../src/rules/state/checkpoint.ts";
+import { keys } from "../../src/rules/state/keys.ts";
 import { finished, openTask, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 import { move, play } from "../state/random-history.ts";
-import { SingleCoordinator } from "./single-coordinator.ts";
+import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
 /** A log of a random history, with several commands per entry and varying time in between. */
 const log = fc
@@ -97,8 +98,12 @@ describe("a checkpoint", () => {
   });
 
   it("is due after fewer records while a long task is removed", () => {
-    const since = { commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS_REMOVING };
-    expect([isCheckpointDue(since), isCheckpointDue({ ...since, isRemoving: true })]).toEqual([false, true]);
+    const state = new TestState();
+    const checkpoints = new Checkpoints(state, sha256);
+    for (let n = 0; n < limits.CHECKPOINT_RECORDS_REMOVING; n++) state.changed.set(keys.task(`t-${n}`), undefined);
+    expect(checkpoints.applied(1)).toBeUndefined();
+    state.records.set(keys.meta, { ...state.meta(), isRemoving: true });
+    expect(checkpoints.applied(1)).toBeDefined();
   });
 
   it("is due at a released level without regard to records", () => {
