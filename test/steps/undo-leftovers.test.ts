@@ -131,6 +131,19 @@ test("a person is asked if the undo loses its thread again and again", async () 
   expect(cluster.task("t").status).toBe("cancelled");
 });
 
+test("a person is asked about a call that is no longer in the code, and the others are undone", async () => {
+  const held = new Set<string>();
+  let booked = ["room", "car"];
+  const cluster = await ran(async (turn) => {
+    for (const what of booked) await hold(turn, held, what);
+    return turn.finish({ output: await turn.ask("Pay?") });
+  });
+  booked = ["room"];
+  cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
+  expect(await cluster.settle("t")).toBe(false);
+  expect([[...held], asked(cluster)]).toEqual([["car"], [expect.stringMatching(/^"hold" \(effect 2\).*does not make this call any more/)]]);
+});
+
 test("a person is asked if the agent of an earlier step has left the team", async () => {
   const step: AgentConfig["step"] = async (turn) =>
     turn.agent === "rooms"
