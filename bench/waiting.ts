@@ -17,6 +17,7 @@ import { urlOf } from "./path/one-process.ts";
 import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
+import { progressLine } from "./shared/progress-line.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -78,7 +79,7 @@ async function fill({ url, client }: Dev, from: number, to: number): Promise<voi
       }),
     );
     while (((await client.spaces())[0]?.waiting ?? 0) < end) await sleep(50);
-    process.stderr.write(`${end} tasks wait\r`);
+    progressLine(`${end} tasks wait`);
   }
   agent.destroy();
 }

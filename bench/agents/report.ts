@@ -12,7 +12,7 @@ const TITLES: Readonly<Record<Part, string>> = {
   idle: "seconds without work",
 };
 
-/** These figures get their range, and a row of ratios. */
+/** These figures get a row of ratios. */
 const COMPARED = /^(processor ms a (model call|round)|uncached KB a round)$/;
 
 const shown = (value: number): string =>
@@ -27,7 +27,7 @@ function cell(series: Series, name: string): string {
   const numbers = numbersOf(series, name);
   const texts = series.figures.map((one) => one[name]).filter((value) => typeof value === "string");
   const [low, high] = [shown(Math.min(...numbers)), shown(Math.max(...numbers))];
-  const range = COMPARED.test(name) && low !== high ? ` (${low} to ${high})` : "";
+  const range = numbers.length > 1 && low !== high ? ` (${low} to ${high})` : "";
   return [...(numbers.length > 0 ? [shown(median(numbers)) + range] : []), ...new Set(texts)].join("; ") || "–";
 }
 
@@ -57,5 +57,5 @@ export function renderAgentsReport({ command, machine, series, wallSeconds }: Ag
   const { cores, cpu, node, commit, loadAverage } = machine;
   const tables = [...Map.groupBy(series, ({ part, size }) => `${part}: ${shown(size)} ${TITLES[part]}`)];
   const about = `${command}: ${wallSeconds} s on ${cores} cores (${cpu}), Node ${node}, commit ${commit}, load ${loadAverage} at the start.`;
-  return `${[`${about}\nThe model is simulated. Figures are medians of the trials.`, ...tables.map((one) => table(...one))].join("\n\n")}\n`;
+  return `${[`${about}\nThe model is simulated. Figures are medians of the trials, with their ranges.`, ...tables.map((one) => table(...one))].join("\n\n")}\n`;
 }
