@@ -19,6 +19,7 @@ import { Raft } from "./raft.ts";
 import type { RaftConfig } from "./raft-config.ts";
 import { resolveRaftConfig } from "./raft-config.ts";
 import { invariant } from "./raft-invariant-error.ts";
+import type { EntryId } from "./raft-log.ts";
 import type { RaftStatus } from "./raft-status.ts";
 import { raftStatus } from "./raft-status.ts";
 import { readIndexRequest } from "./reads.ts";
@@ -67,6 +68,11 @@ export class RawNode {
   /** The highest index known to be committed. */
   get committedIndex(): number {
     return this.#raft.log.committed;
+  }
+
+  /** Whether the log contains this entry, on disk or not yet. */
+  hasEntry(id: EntryId): boolean {
+    return this.#raft.log.matchTerm(id);
   }
 
   /** One tick has passed. */

@@ -1,6 +1,6 @@
 /** A follower that was away gets a snapshot: under load, with lost messages, and with restarts on either side. */
 import { describe, expect, it } from "vitest";
-import { VirtualCluster } from "./virtual-cluster.ts";
+import { CONF_STATE, digestOf, VirtualCluster } from "./virtual-cluster.ts";
 
 /** Keeps one follower away until the log no longer contains the entries that it needs. */
 async function awayForLong(cluster: VirtualCluster) {
@@ -81,5 +81,67 @@ describe("a follower that needs a snapshot", () => {
     await cluster.run(60_000, () => away.state.index === cluster.leader().state.index);
     expect(cluster.leader().events.filter((event) => event === "offered")).toHaveLength(1);
     await expectAgreement(cluster);
+  });
+});
+
+describe("a follower that has a whole image, but did not install it because its sender no longer led", () => {
+  /** The test speaks for the leaders. The follower hears nobody else until the network heals. */
+  async function withUnusedImage() {
+    const cluster = new VirtualCluster(61, 1_000);
+    const away = await awayForLong(cluster);
+    for (const network of [cluster.network, cluster.snapshotNetwork]) network.disconnect(away.id);
+    away.start();
+    const { id, state } = cluster.leader();
+    const image = Buffer.from(JSON.stringify({ ...state, texts: ["from the image"] }));
+    const offer = (term: number, data: Uint8Array = image, index: number = state.index): void =>
+      away.hear(id, {
+        kind: "offer",
+        term,
+        index,
+        snapshotTerm: state.term,
+        digest: digestOf(data),
+        bytes: data.length,
+        confState: CONF_STATE,
+      });
+    const send = (): void => away.hear(id, { kind: "chunk", digest: digestOf(image), offset: 0, data: image });
+    // An offer of a state that it has already tells it of term 20.
+    offer(20, image, 1);
+    await cluster.run(10);
+    offer(19);
+    send();
+    await cluster.run(10);
+    expect(away.events).toEqual(["received"]);
+    expect(away.state.index).toBeLessThan(state.index);
+    return { cluster, away, offer, send, index: state.index };
+  }
+  const another = Buffer.from("the copy of another leader");
+
+  it("installs it when a later leader offers it", async () => {
+    const { cluster, away, offer } = await withUnusedImage();
+    offer(21);
+    await cluster.run(1_000);
+    expect([away.fatal, away.state.texts]).toEqual([[], ["from the image"]]);
+  });
+
+  it("fetches it again after a leader in between began to send another", async () => {
+    const { cluster, away, offer, send, index } = await withUnusedImage();
+    offer(21, another, index + 1);
+    await cluster.run(10);
+    offer(22);
+    await cluster.run(10);
+    send();
+    await cluster.run(1_000);
+    expect([away.fatal, away.state.texts]).toEqual([[], ["from the image"]]);
+  });
+
+  it("goes on if a late offer removes the image just before Raft would take it", async () => {
+    const { cluster, away, offer, send, index } = await withUnusedImage();
+    offer(22);
+    offer(21, another, index + 1);
+    await cluster.run(10);
+    offer(22);
+    send();
+    await cluster.run(1_000);
+    expect([away.fatal, away.state.texts]).toEqual([[], ["from the image"]]);
   });
 });

@@ -10,13 +10,14 @@ import { clusterHash } from "../../src/log/driver/frame.ts";
 import { RaftDriver } from "../../src/log/driver/raft-driver.ts";
 import { LogKeeper, type LogRetention } from "../../src/log/snapshot/log-keeper.ts";
 import type { IncomingImage, SnapshotEvent, SnapshotImage } from "../../src/log/snapshot/ports.ts";
+import { encodeSnapshotFrame, type SnapshotFrame } from "../../src/log/snapshot/snapshot-frame.ts";
 import { SnapshotService } from "../../src/log/snapshot/snapshot-service.ts";
-import type { Snapshot } from "../../src/raft/types.ts";
+import type { ConfState, Snapshot } from "../../src/raft/types.ts";
 
 export const IDS: readonly number[] = [1, 2, 3];
-const CONF_STATE = { voters: IDS, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+export const CONF_STATE: ConfState = { voters: IDS, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 const RETENTION: LogRetention = { tailEntries: 10, tailBytes: 8_192, logBytesMax: 200_000 };
-const digestOf = (bytes: Uint8Array): Uint8Array => createHash("sha256").update(bytes).digest();
+export const digestOf = (bytes: Uint8Array): Uint8Array => createHash("sha256").update(bytes).digest();
 
 /** The applied texts, and the position of the last entry. */
 interface State {
@@ -43,6 +44,7 @@ export class Member {
   #image: { snapshot: Snapshot; bytes: Uint8Array } | undefined;
   #received: { snapshot: Snapshot; bytes: Uint8Array } | undefined;
   #bootstrapped = false;
+  #onFrame: ((frame: Uint8Array) => void) | undefined;
 
   constructor(id: number, cluster: VirtualCluster) {
     this.id = id;
@@ -82,7 +84,10 @@ export class Member {
           return bus.connected;
         },
         send: (to, frame) => bus.send(to, frame),
-        onFrame: (handler) => bus.onFrame((_, frame) => handler(frame)),
+        onFrame: (handler) => {
+          this.#onFrame = handler;
+          bus.onFrame((_, frame) => handler(frame));
+        },
       },
       images: { use: (snapshot) => this.#use(snapshot) },
       inbox: { open: (digest, snapshot) => this.#incoming(digest, snapshot) },
@@ -130,6 +135,11 @@ export class Member {
     this.process = undefined;
   }
 
+  /** Takes a frame of a snapshot transfer at once, without the network. */
+  hear(from: number, frame: SnapshotFrame): void {
+    this.#onFrame!(encodeSnapshotFrame({ cluster: clusterHash("c"), from, to: this.id }, frame));
+  }
+
   get leads(): boolean {
     return this.process !== undefined && this.driver.status().role === "StateLeader";
   }
@@ -155,6 +165,8 @@ export class Member {
   }
 
   #incoming(digest: Uint8Array, snapshot: Snapshot): IncomingImage {
+    // As on disk, there is room for one image.
+    this.#received = undefined;
     let bytes: Uint8Array = this.#cluster.partial.get(this.id) ?? new Uint8Array(0);
     const { partial } = this.#cluster;
     return {

@@ -46,6 +46,8 @@ export interface SnapshotCarrier {
    * Sends a snapshot to a peer that needs entries the log no longer has. The end of every transfer must be reported with `RaftDriver.reportSnapshot`.
    */
   send(message: Message): void;
+  /** Whether the state of this snapshot is here, complete and checked. */
+  holds(snapshot: Snapshot): boolean;
   /** Checks that this snapshot is on disk and ready to install. Throws if not. Called before the log is restarted. */
   stage(snapshot: Snapshot): void;
   /** Called once the log durably begins after the snapshot. Resolves when the state machine continues from there. */

@@ -33,7 +33,7 @@ export interface IncomingImage {
 }
 
 export interface ImageInbox {
-  /** Continues a partial copy of the same image, and removes partial copies of others. */
+  /** Continues a partial copy of the same image, and removes the copies of others, even complete ones. */
   open(digest: Uint8Array, snapshot: Snapshot): IncomingImage;
 }
 

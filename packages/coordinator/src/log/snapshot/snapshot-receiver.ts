@@ -44,7 +44,7 @@ interface Receiving {
 export class SnapshotReceiver {
   readonly #options: SnapshotReceiverOptions;
   #receiving: Receiving | undefined;
-  /** The last complete image. */
+  /** The complete image in the inbox. It stays there if the core ignores it, until another transfer begins. */
   #whole: Snapshot | undefined;
   #cancelWatch: (() => void) | undefined;
   #startedMs = 0;
@@ -60,6 +60,11 @@ export class SnapshotReceiver {
     } catch (error) {
       this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
     }
+  }
+
+  /** Whether the complete image of this snapshot is in the inbox. */
+  holds({ index, term }: Snapshot): boolean {
+    return this.#whole?.index === index && this.#whole.term === term;
   }
 
   /** The complete image is about to be installed. */
@@ -79,12 +84,13 @@ export class SnapshotReceiver {
       if (!going.checking) this.#ask(going, true);
       return;
     }
-    if (!this.#options.driver().lacksSnapshot(index, snapshotTerm) || this.#isWhole(snapshot)) {
+    if (!this.#options.driver().lacksSnapshot(index, snapshotTerm) || this.holds(snapshot)) {
       this.#show(from, offer, snapshot);
       return;
     }
     if (going?.checking || (going !== undefined && offer.term < going.offer.term)) return;
     this.#drop();
+    this.#whole = undefined;
     const image = this.#options.inbox.open(offer.digest, snapshot);
     const nowMs = this.#options.clock.monotonicMs();
     const receiving: Receiving = { from, offer, snapshot, image, asked: image.offset, heardMs: nowMs, checking: false };
@@ -93,10 +99,6 @@ export class SnapshotReceiver {
     if (image.offset >= offer.bytes) this.#check(receiving);
     else this.#ask(receiving, true);
     this.#watch();
-  }
-
-  #isWhole({ index, term }: Snapshot): boolean {
-    return this.#whole?.index === index && this.#whole.term === term;
   }
 
   #chunk({ digest, offset, data }: Extract<SnapshotFrame, { kind: "chunk" }>): void {

@@ -62,6 +62,10 @@ export class SnapshotService implements SnapshotCarrier {
     this.#sender.send(message);
   }
 
+  holds(snapshot: Snapshot): boolean {
+    return this.#receiver.holds(snapshot);
+  }
+
   stage(snapshot: Snapshot): void {
     this.#receiver.taken();
     this.#options.stage(snapshot);
