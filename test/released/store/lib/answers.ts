@@ -3,7 +3,7 @@
  * continues, and is compared exactly. `settled` has those after all work has ended, without fields that depend on when and where it continued.
  */
 import { createHash } from "node:crypto";
-import { type Any, ask, severalAtOnce } from "./cluster.ts";
+import { type Any, ask, send, severalAtOnce } from "./cluster.ts";
 import type { Request } from "./contents.ts";
 
 export type Answers = Readonly<Record<string, unknown>>;
@@ -82,7 +82,9 @@ async function listOf(url: string, requests: readonly Request[]): Promise<Answer
 }
 
 async function eventsOf(url: string, task: string): Promise<readonly unknown[]> {
-  const text = await (await fetch(`${url}/v1/tasks/${task}/events`, { signal: AbortSignal.timeout(30_000) })).text();
+  const response = await send(url, "GET", `/v1/tasks/${task}/events`);
+  const text = await response.text();
+  if (!response.ok) throw new Error(`the events of ${task} were answered with ${response.status}: ${text}`);
   return text.split("\n\n").flatMap((block) => {
     const field = (name: string): string | undefined => new RegExp(`^${name}: (.*)$`, "m").exec(block)?.[1];
     const event = field("event");

@@ -66,6 +66,12 @@ export async function severalAtOnce<T, R>(items: readonly T[], work: (item: T, i
 
 /** Sends one request, and retries it after a retryable error. */
 export async function ask(url: string, method: string, path: string, body?: unknown): Promise<Answer> {
+  const response = await send(url, method, path, body);
+  return { status: response.status, json: await response.json() };
+}
+
+/** Like `ask`, for an answer that need not be JSON. */
+export async function send(url: string, method: string, path: string, body?: unknown): Promise<Response> {
   const end = performance.now() + REPEAT_MS;
   for (;;) {
     const response = await fetch(`${url}${path}`, {
@@ -75,8 +81,8 @@ export async function ask(url: string, method: string, path: string, body?: unkn
     }).catch((error: Error) => {
       throw new Error(`${method} ${url}${path}: ${error.cause ?? error}`);
     });
-    const json: Any = await response.json();
-    if (json?.error?.retryable !== true || performance.now() > end) return { status: response.status, json };
+    const refusal: Any = response.ok ? undefined : await response.clone().json();
+    if (refusal?.error?.retryable !== true || performance.now() > end) return response;
     await pause(200);
   }
 }
