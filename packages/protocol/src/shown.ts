@@ -10,8 +10,10 @@ export interface Show {
   readonly calls?: boolean;
 }
 
-/** The result of an effect of the kind `data`. */
 export type ShownData = Pick<DataPart, "name" | "data" | "key">;
+
+/** The result of an effect of the kind `data`. `after` is the `seq` of the last result that the code had got then. */
+export type RecordedData = ShownData & { readonly after: number };
 
 /** One line of the `parts` of live events. */
 export type LivePart =

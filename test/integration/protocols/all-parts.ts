@@ -101,10 +101,8 @@ export function allPartsSuite(house: House): void {
       { type: "data-agent", data: { ...about, parts: [{ type: "text", text: said }] } },
       { type: "text" },
     ]);
-    // A tool's data and its result can be in one entry of the log, so neither comes before the other.
     const { parts } = (partsOf(page)[1] as { data: { parts: { type: string }[] } }).data;
-    expect(parts.filter(({ type }) => type !== "data")).toMatchObject([{ tool: "render" }, { output: { done: 1 } }]);
-    expect(parts.filter(({ type }) => type === "data")).toMatchObject([{ data: "begun" }, { data: "ended" }]);
+    expect(parts).toMatchObject([{ tool: "render" }, { data: "begun" }, { data: "ended" }, { output: { done: 1 } }]);
     await expectSameAfterReload(house, page);
   });
 

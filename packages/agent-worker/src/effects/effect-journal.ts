@@ -151,15 +151,15 @@ export class EffectJournal implements StepJournal {
     await this.undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
   }
 
-  /** Records a value that the step itself made, before any call that may depend on it. */
-  note<T>(name: string, make: () => T, about: Pick<EffectCall, "kind" | "id"> = { kind: "note" }): T {
+  /** Records a value that the step itself made, before any call that may depend on it. `make` gets the `seq` of the last result that the code got. */
+  note<T>(name: string, make: (after: number) => T, about: Pick<EffectCall, "kind" | "id"> = { kind: "note" }): T {
     const call = { ...about, name, input: null, onDoubt: "sameKey" } as const;
     const input = readInput(call, this.ports.begin);
     const found = this.matcher.find(input.sought);
     if (typeof found !== "string") this.queue.made(found.n);
     if (typeof found !== "string" && found.outcome?.kind === "returned") return textToValue(found.outcome.value) as T;
     const place = typeof found === "string" ? this.newPlace(input.sought) : found;
-    const value = make();
+    const value = make(this.delivered.lastSeq);
     // The next call waits for both records (J1).
     void this.log.propose(place, call, input);
     this.log.record(place.n, outcomeOf({ name }, value), 0);

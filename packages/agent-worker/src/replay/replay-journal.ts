@@ -58,7 +58,7 @@ export class ReplayJournal extends EffectJournal {
     return super.run({ ...call, ...facts, place: undefined, undo: undo && (() => undefined) }, answer, undoing);
   }
 
-  override note<T>(name: string, make: () => T, about?: Pick<EffectCall, "kind" | "id">): T {
+  override note<T>(name: string, make: (after: number) => T, about?: Pick<EffectCall, "kind" | "id">): T {
     const value = about === undefined ? this.owner.record.noted(name, this.place) : undefined;
     return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
   }

@@ -1,5 +1,5 @@
 /** What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and data for a page. */
-import { type Dispatch, type LivePart, MESSAGES_LEVEL, type ShownData, TriadError } from "@triad/protocol";
+import { type Dispatch, type LivePart, MESSAGES_LEVEL, type RecordedData, type ShownData, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
@@ -56,9 +56,11 @@ export class LiveOutput {
     if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
     const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
     if (transient === true) this.part({ type: "data", ...shown });
-    // The record is known by its content, so code that runs again shows nothing twice.
-    else if (this.isKnown)
-      this.ports.effects().note("turn.show", () => shown, { kind: "data", id: sha256(Buffer.from(JSON.stringify(shown))) });
+    else if (this.isKnown) {
+      // The record is known by its content, so code that runs again shows nothing twice.
+      const digest = sha256(Buffer.from(JSON.stringify(shown)));
+      this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), { kind: "data", id: digest });
+    }
   }
 }
 

@@ -1,0 +1,30 @@
+/** The order of a step's parts when the log's clock does not tell it. */
+import { expect, it } from "vitest";
+import type { HistoryReader } from "../../src/ports.ts";
+import { CalledQuestions } from "../../src/protocols/parts/called-questions.ts";
+import { RecordedStep } from "../../src/protocols/parts/recorded-step.ts";
+import type { EffectRecord, TaskRecord } from "../../src/rules/state/records.ts";
+
+const TOOL_SEQ = 7;
+
+function done(n: number, kind: "tool" | "data", value: object, seq: number): EffectRecord {
+  return {
+    ...{ n, name: "render", kind, inputDigest: "", onDoubt: "sameKey", question: null, round: 0, fence: 1, attempt: 1, state: "done" },
+    ...{ outcome: { kind: "returned", value: JSON.stringify(value) }, startedAt: 1_000, endedAt: 1_000, seq },
+  };
+}
+
+it("puts a tool's result after the data that it has shown and before later data, all in one millisecond", async () => {
+  const effects = [
+    done(1, "tool", {}, TOOL_SEQ),
+    done(2, "data", { name: "status", data: "begun", after: 0 }, TOOL_SEQ),
+    done(3, "data", { name: "status", data: "ended", after: 0 }, TOOL_SEQ + 1),
+    done(4, "data", { name: "status", data: "afterwards", after: TOOL_SEQ }, TOOL_SEQ + 2),
+  ];
+  const state = { effects: () => effects } as unknown as HistoryReader;
+  const task = { id: "t", steps: 1, phase: "ended", strategy: { kind: "single" } } as unknown as TaskRecord;
+  const reading = { state, textOf: async () => "", called: new CalledQuestions(state), work: new Map(), concerned: new Set<string>() };
+  const { scene } = await RecordedStep.read(reading, task, 1);
+  expect(scene).toMatchObject([{ type: "call" }, { data: "begun" }, { data: "ended" }, { type: "result" }, { data: "afterwards" }]);
+  expect(scene[1]).not.toHaveProperty("after");
+});
