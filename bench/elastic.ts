@@ -22,7 +22,7 @@ Options
   --think SECONDS    mean time of a call of the simulated model (default: 2)
   --tasks N          tasks while workers come and go, and the first load (default: 30)
   --long N           rounds of the task that is deleted (default: 10000)
-  --seconds SECONDS  how long each load is tried (default: 20). The final comparison takes three times as long
+  --seconds SECONDS  how long each load is tried in the search for the best one (default: 20)
   --json FILE        also write the table as JSON
 `;
 

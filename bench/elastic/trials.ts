@@ -12,7 +12,7 @@ export interface Trial {
   readonly tasks: number;
   /** Rounds of the task that is deleted. */
   readonly longRounds: number;
-  /** How long each load is measured. */
+  /** How long each load is tried in the search for the best one. */
   readonly measureMs: number;
   readonly say: (line: string) => void;
 }
@@ -30,8 +30,8 @@ const HOUR_MS = 3_600_000;
 const GAIN_MIN = 1.15;
 /** The best load and the overload take turns, because the speed of a shared host changes within minutes. */
 const TURNS = 3;
-/** Under overload, rounds come in waves of about ten seconds. So a turn is measured this many times as long as a step of the search for the best load. */
-const LONGER_IN_TURNS = 3;
+/** A later round costs more, because its prompt is longer. So both loads begin with new tasks, and the same rounds of them are measured. */
+const COMPARED = { from: 5, to: 20 } as const;
 
 async function triad({ cluster }: Trial, ...args: readonly string[]): Promise<{ readonly cut?: number }> {
   const { code, stdout, stderr } = await cluster.cli([...args, "--data-dir", cluster.dataDir, "--json"], HOUR_MS);
@@ -146,16 +146,38 @@ export async function deletion(trial: Trial): Promise<Row> {
   };
 }
 
-function roundsPerSecond(trial: Trial, count: number): Promise<number> {
-  const { jobs, thinkMs, measureMs, say } = trial;
+type Wait = () => Promise<unknown>;
+
+function roundsPerSecond(trial: Trial, count: number, before: Wait, during: Wait): Promise<number> {
+  const { jobs, say } = trial;
   return underLoad(trial, count, async () => {
-    await pause(2 * thinkMs);
+    await before();
     const [rounds, sinceMs] = [jobs.rounds, performance.now()];
-    await pause(measureMs);
+    await during();
     const rate = (1_000 * (jobs.rounds - rounds)) / (performance.now() - sinceMs);
     say(`${count} tasks: ${rate.toFixed(1)} rounds a second`);
     return rate;
   });
+}
+
+/** Ends all open tasks, and measures the compared rounds of new ones. */
+async function rateOfNewTasks(trial: Trial, count: number): Promise<number> {
+  const { cluster, jobs } = trial;
+  const lost = await jobs.finish(cluster);
+  if (lost > 0) throw new Error(`${lost} tasks did not complete`);
+  const roundsEach = (each: number, since: number): Promise<unknown> =>
+    until(
+      `each running task has made ${each} rounds`,
+      () => jobs.rounds - since > each * jobs.open.filter(({ asked }) => asked > 0).length,
+    );
+  const { from, to } = COMPARED;
+  const first = jobs.rounds;
+  return roundsPerSecond(
+    trial,
+    count,
+    () => roundsEach(from, first),
+    () => roundsEach(to - from, jobs.rounds),
+  );
 }
 
 /** The number of open tasks at which the cluster makes the most rounds a second, and those rounds. */
@@ -163,7 +185,12 @@ async function bestLoad(trial: Trial): Promise<{ readonly count: number; readonl
   let best = { count: 0, rate: 0 };
   for (let count = trial.tasks, before = -1; best.rate > before * GAIN_MIN; count *= 2) {
     before = best.rate;
-    const rate = await roundsPerSecond(trial, count);
+    const rate = await roundsPerSecond(
+      trial,
+      count,
+      () => pause(2 * trial.thinkMs),
+      () => pause(trial.measureMs),
+    );
     if (rate > best.rate) best = { count, rate };
   }
   return best;
@@ -177,13 +204,10 @@ export async function overload(trial: Trial): Promise<Row> {
   const count = Math.max(jobs.open.length, Math.ceil((10 * best.rate * thinkMs) / 1_000));
   const { term } = await cluster.view();
   const [rates, ratios]: [number[], number[]] = [[], []];
-  const longer = { ...trial, measureMs: LONGER_IN_TURNS * trial.measureMs };
   for (let turn = 0; turn < TURNS; turn++) {
-    const lost = await jobs.finish(cluster);
-    if (lost > 0) throw new Error(`${lost} tasks did not complete`);
-    const rate = await roundsPerSecond(longer, best.count);
+    const rate = await rateOfNewTasks(trial, best.count);
     rates.push(rate);
-    ratios.push((await roundsPerSecond(longer, count)) / rate);
+    ratios.push((await rateOfNewTasks(trial, count)) / rate);
   }
   const elections = (await cluster.view()).term - term;
   return {
