@@ -795,6 +795,21 @@ describe("time and randomness of a turn", () => {
   });
 });
 
+test("the record of turn.show names the last result that the code had got", async () => {
+  const starts = new StepStarts(async (turn) => {
+    await turn.effect("render", {}, () => turn.show("status", "within"));
+    turn.show("status", "afterwards");
+    return turn.finish();
+  });
+  await starts.start();
+  const [render, ...shown] = starts.journal.effects.toSorted((a, b) => a.n - b.n);
+  expect(render?.seq).toBeGreaterThan(0);
+  expect(shown.map(({ outcome }) => outcome.kind === "returned" && JSON.parse(outcome.value))).toEqual([
+    { name: "status", data: "within", after: 0 },
+    { name: "status", data: "afterwards", after: render?.seq },
+  ]);
+});
+
 test("turn.generate returns the tool calls with their inputs in every start", async () => {
   const starts = new StepStarts(async (turn) => {
     const answer = { inputSchema: z.object({ city: z.string() }), execute: () => "ok" };
