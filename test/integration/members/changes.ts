@@ -153,10 +153,13 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
         await cluster.up();
         const view = await cluster.steady();
         expect(view.coordinators.map(({ id }) => id)).toEqual(before);
-        await eventually("the members say where they are now", async () => {
-          const found = await members();
-          return found.coordinators.every(({ http }) => cluster.info.http.includes(http));
+        // An old address of one may be the new address of another, so the order counts. Later tests take the addresses from these views.
+        const { http: addresses } = cluster.info;
+        await eventually("each coordinator knows where all are now", async () => {
+          const views = await Promise.all(addresses.map((_, node) => cluster.view(node)));
+          return views.every(({ coordinators }) => coordinators.every(({ http }, i) => http === addresses[i]));
         });
+        expect((await members()).coordinators.map(({ http }) => http)).toEqual(addresses);
         await working(() => Promise.resolve());
         expect(readdirSync(join(cluster.dataDir, "run"))).toContain("state.json");
       },
