@@ -1,4 +1,4 @@
-/** Reading the store backwards gives the same records as reading it forwards, whether they are flushed, unflushed, removed or cached. */
+/** Reading the store backwards or from a key gives the same records as reading it forwards, whether they are flushed, unflushed, removed or cached. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,9 +8,10 @@ import { StateStore } from "../../src/log/disk/state-store.ts";
 import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import type { StateRecord } from "../../src/rules/state/records.ts";
+import { Transaction } from "../../src/rules/state/transaction.ts";
 import { sha256 } from "../state/memory-state.ts";
 
-it("last() and peek() agree with list() and get()", async () => {
+it("last(), first() after a key, and peek() agree with list() and get()", async () => {
   const move = fc.record({
     at: fc.nat(40),
     id: fc.constantFrom("a", "b", "c"),
@@ -37,6 +38,13 @@ it("last() and peek() agree with list() and get()", async () => {
         const smaller = all.filter(([key]) => key < border);
         expect([...store.last(keys.dues("task"), limit)]).toEqual(all.toReversed().slice(0, limit));
         expect([...store.last(keys.dues("task"), limit, border)]).toEqual(smaller.toReversed().slice(0, limit));
+        const greater = all.filter(([key]) => key > border);
+        expect([...store.first(keys.dues("task"), limit, border)]).toEqual(greater.slice(0, limit));
+        const tx = new Transaction(store);
+        for (const { at, id } of moves.slice(0, 5)) tx.remove(keys.due("task", at, id));
+        tx.put(keys.due("task", 20, "d"), { at: 20, id: "d" });
+        const changed = [...tx.list(keys.dues("task"))].filter(([key]) => key > border);
+        expect([...tx.first(keys.dues("task"), limit, border)]).toEqual(changed.slice(0, limit));
         for (const { at, id } of moves) expect(store.history.get(keys.due("task", at, id))).toEqual(store.get(keys.due("task", at, id)));
       } finally {
         await store.close();

@@ -1,5 +1,6 @@
 /** A state that counts the records of each command, and long tasks in it. */
 import { type Command, type CommandResult, type EffectIntended, limits, type StepFinished } from "@triad/protocol";
+import { entriesAfter } from "../../src/rules/state/keys.ts";
 import type { StateRecord } from "../../src/rules/state/records.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 
@@ -33,8 +34,8 @@ export class Counted extends MemoryState {
     return found;
   }
 
-  override first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
-    const found = new Map([...this.find(prefix)].slice(0, limit));
+  override first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
+    const found = new Map(entriesAfter([...this.find(prefix)], after).slice(0, limit));
     this.reads += 1 + found.size;
     return found;
   }

@@ -5,11 +5,9 @@ import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { initialStatistics } from "../routing/statistics.ts";
 import type { Application } from "./application.ts";
 import { forgetVariants } from "./arms.ts";
-import { unservable } from "./candidates.ts";
+import { failWhatIsGone } from "./gone-agents.ts";
 import { keys } from "./keys.ts";
 import type { AgentRecord, TaskRecord } from "./records.ts";
-import { endTask } from "./task-lifecycle.ts";
-import { askToUndo } from "./undo-by-hand.ts";
 
 /** An agent that exists only in another version whose workers are still running. */
 export interface Extra {
@@ -77,9 +75,7 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
     forgetVariants(app, name);
     if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
   }
-  // A resting step has its agent. There may be millions, so they are read only if an agent is gone.
-  for (const list of gone.length === 0 ? [keys.opens] : [keys.opens, keys.rests])
-    for (const id of listed(app, list)) failIfGone(app, id, gone);
+  failWhatIsGone(app, gone);
 }
 
 const FORMER_SKILLS_MAX = 64;
@@ -108,29 +104,7 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
   };
 }
 
-const listed = ({ tx }: Application, prefix: string): readonly string[] =>
-  Array.from(tx.list(prefix).keys(), (key) => key.slice(prefix.length));
-
 /** The unfinished tasks that don't rest. */
-export function openTasks(app: Application): readonly TaskRecord[] {
-  return listed(app, keys.opens).flatMap((id) => app.tx.task(id) ?? []);
-}
-
-/** Fails a task whose step is reserved for an agent that the new team lacks, or that nobody in the team can take. */
-function failIfGone(app: Application, id: string, gone: readonly string[]): void {
-  // Read only now, because an earlier failure may have started this task.
-  const task = app.tx.task(id);
-  if (task === undefined || task.step === null) return;
-  const lost = task.step.members.find((member) => member.agent !== null && gone.includes(member.agent));
-  const open = task.step.members.some((member) => member.agent === null);
-  const error =
-    lost !== undefined
-      ? { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${lost.agent}" is no longer in the team` }
-      : open
-        ? unservable(app, task, task.step.requires)
-        : undefined;
-  const conversation = error === undefined ? undefined : app.tx.conversation(task.conversation);
-  if (error === undefined || conversation === undefined) return;
-  if (task.undoing === undefined) endTask(app, task, conversation, "failed", { error, picks: [] });
-  else askToUndo(app, task, error);
+export function openTasks({ tx }: Application): readonly TaskRecord[] {
+  return [...tx.list(keys.opens).keys()].flatMap((key) => tx.task(key.slice(keys.opens.length)) ?? []);
 }

@@ -231,3 +231,8 @@ export function compareKeys(a: string, b: string): number {
 function codePointRank(unit: number): number {
   return unit < 0xd800 ? unit : unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }
+
+/** The entries with a greater key than `after`, or all without it. */
+export function entriesAfter<Entry extends readonly [string, unknown]>(entries: readonly Entry[], after?: string): readonly Entry[] {
+  return after === undefined ? entries : entries.filter(([key]) => compareKeys(key, after) > 0);
+}

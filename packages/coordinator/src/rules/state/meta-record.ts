@@ -20,6 +20,8 @@ export interface MetaRecord {
   readonly isRemoving?: true;
   /** A task waits for ticks (postponed.ts). From level 4 on. */
   readonly hasPostponed?: true;
+  /** Agents have left the team, and the resting tasks after this key are not checked yet (gone-agents.ts). From level 4 on. */
+  readonly goneAgents?: { readonly names: readonly string[]; readonly after: string };
   /** Until this log time, only a deletion on request removes tasks and files. From level 4 on. */
   readonly pausedUntil?: number;
   /** A team that arrives in parts, and when its latest part came. Absent if there is none, and in older records. */
@@ -29,6 +31,9 @@ export interface MetaRecord {
   /** Open tasks that compute a score. They are not among `running`. From level 3 on. */
   readonly scorings?: number;
 }
+
+/** Whether a command has left work that only ticks go on with. */
+export const waitsForTicks = ({ hasPostponed, goneAgents }: MetaRecord): boolean => hasPostponed === true || goneAgents !== undefined;
 
 export const INITIAL_META: MetaRecord = {
   seq: 0,

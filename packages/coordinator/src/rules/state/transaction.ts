@@ -4,7 +4,7 @@
  * same applied index.
  */
 import { GroupedMap } from "./grouped-map.ts";
-import { compareKeys } from "./keys.ts";
+import { compareKeys, entriesAfter } from "./keys.ts";
 import type { StateRecord } from "./records.ts";
 import { StateReader, type StateSource } from "./state-reader.ts";
 
@@ -38,18 +38,21 @@ export class Transaction extends StateReader {
   }
 
   list(prefix: string): ReadonlyMap<string, StateRecord> {
-    return this.overlay(prefix, this.base.list(prefix));
+    return this.overlay(this.changed.under(prefix), this.base.list(prefix));
   }
 
-  first(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
+  first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
+    const mine = entriesAfter(this.changed.under(prefix), after);
     let removed = 0;
-    for (const [, record] of this.changed.under(prefix)) if (record === undefined) removed++;
-    const merged = this.overlay(prefix, this.base.first(prefix, limit + removed));
+    for (const [, record] of mine) if (record === undefined) removed++;
+    const merged = this.overlay(mine, this.base.first(prefix, limit + removed, after));
     return merged.size <= limit ? merged : new Map([...merged].slice(0, limit));
   }
 
-  private overlay(prefix: string, below: ReadonlyMap<string, StateRecord>): ReadonlyMap<string, StateRecord> {
-    const mine = this.changed.under(prefix);
+  private overlay(
+    mine: readonly (readonly [string, StateRecord | undefined])[],
+    below: ReadonlyMap<string, StateRecord>,
+  ): ReadonlyMap<string, StateRecord> {
     if (mine.length === 0) return below;
     const merged = new Map(below);
     let added = false;
