@@ -10,6 +10,7 @@ interface Panel {
 
 const GRID_WIDTH = 24;
 const SIZE = { w: 6, h: 7 };
+const OF_CELL = '{cluster=~"$cluster"}';
 
 /** `file` is the text of the dashboard's file. */
 export function dashboardWith(file: string, metrics: readonly Metric[]): string {
@@ -38,9 +39,9 @@ function contentOf({ name, type, labels, help }: Metric): Pick<Panel, "targets">
 }
 
 function queryOf(name: string, type: string): string {
-  if (type === "counter") return `rate(${name}[$__rate_interval])`;
-  if (type === "histogram") return `histogram_quantile(0.99, sum by (instance, le) (rate(${name}_bucket[$__rate_interval])))`;
-  return name;
+  if (type === "counter") return `rate(${name}${OF_CELL}[$__rate_interval])`;
+  if (type === "histogram") return `histogram_quantile(0.99, sum by (instance, le) (rate(${name}_bucket${OF_CELL}[$__rate_interval])))`;
+  return `${name}${OF_CELL}`;
 }
 
 /** The place to the right of a panel, or else the start of the next row. */

@@ -169,11 +169,16 @@ describe("a cluster that Prometheus scrapes", () => {
       .flatMap((expr) => expr.match(/\b(?:triad|process|nodejs)_\w+/g) ?? [])
       .filter((name) => !known.has(name) && !known.has(name.replace(/_(?:bucket|sum|count)$/, "")));
     expect(unknown).toEqual([]);
-    for (const expr of all) {
-      const query = encodeURIComponent(expr.replaceAll("$__rate_interval", "1m"));
-      const answer = await fetch(`${api}/api/v1/query?query=${query}`);
-      expect([expr, answer.status]).toEqual([expr, 200]);
-    }
+    const pathOf = (expr: string, cell: string): string =>
+      `query?query=${encodeURIComponent(expr.replaceAll("$__rate_interval", "1m").replaceAll("$cluster", cell))}`;
+    for (const expr of all) expect([expr, (await fetch(`${api}/api/v1/${pathOf(expr, ".*")}`)).status]).toEqual([expr, 200]);
+    // This cluster has no label `cluster`. It is among all cells, and the panels of another cell show nothing of it.
+    const withData = async (cell: string): Promise<readonly string[]> => {
+      const answers = await Promise.all(drawn.map((expr) => asked<{ result: readonly object[] }>(pathOf(expr, cell))));
+      return drawn.filter((_, i) => answers[i]?.result.length !== 0);
+    };
+    await eventually("the panels have data", async () => (await withData(".*")).length > 30);
+    expect(await withData("other")).toEqual([]);
     // The dashboard must show every Triad metric that Prometheus has.
     const shown = drawn.join(" ");
     expect([...known].filter((name) => name.startsWith("triad_") && !shown.includes(name))).toEqual([]);
