@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { limits } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { finished, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
-import { SingleCoordinator } from "./single-coordinator.ts";
+import { fenceOf, finished, manifest, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
 const RETENTION_MS = 10_000;
 
@@ -55,4 +55,27 @@ it("a long deletion pauses after each tick, for twice the time that the tick too
   expect(one.inFlight).toBe(0);
   one.clock.advance(1);
   expect(one.inFlight).toBe(1);
+});
+
+it("a new leader goes on at once with the waiting tasks of an agent that has left the team", async () => {
+  const state = new TestState();
+  state.apply([registerTeam(), registerWorker("w1", "b1")], 0);
+  for (let n = 0; n < 600; n++) {
+    const task = `t${n}`;
+    state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), 0);
+    const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
+    state.one({ type: "EffectIntended", ...place, name: "ask", inputDigest: "x", onDoubt: "sameKey", question: "Really?" }, 0);
+  }
+  state.one({ type: "WorkerLost", worker: "w1", token: state.worker("w1")?.token ?? 0, reason: "left" }, 0);
+  state.one(registerTeam(manifest({ agents: manifest().agents.filter(({ name }) => name !== "alice") })), 0);
+  state.one({ type: "Tick" }, 2 * limits.VERSION_EMPTY_MS);
+  expect([state.agent("alice"), state.meta().ended.failed < 200]).toEqual([undefined, true]);
+  const one = new SingleCoordinator(state);
+  one.lead();
+  for (let ms = 0; ms < 1_000; ms += 10) {
+    one.release();
+    await setImmediate();
+    one.clock.advance(10);
+  }
+  expect(state.meta().ended.failed).toBe(600);
 });
