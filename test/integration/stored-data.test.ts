@@ -25,6 +25,7 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
       ["released-833c77cc-a.tar.zst", "check.ts"],
       ["released-c4d135e1-a.tar.zst", "check.ts"],
       ["released-c4d135e1-chats-a.tar.zst", "agents/check.mjs"],
+      ["released-9db61c2e-chats-a.tar.zst", "agents/check.mjs"],
     ]
   : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
 /** Its data is opened from beside the checkout. Two copies can't run at once, because they have stored the same port for their nats-server. */

@@ -15,7 +15,7 @@ import { Orders, START_MS, teamFile } from "./support/orders-cluster.ts";
 const RESTART_MS = 200_000;
 const HOPS = 3;
 const COORDINATORS = ["c1", "c2", "c3"];
-const RELEASE = "c4d135e1";
+const RELEASE = "9db61c2e";
 const LEVEL = FEATURE_LEVEL - 1;
 
 let installation: Installation;

@@ -21,7 +21,7 @@ const contentsOf = (folder: string): readonly string[] =>
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => `${join(parentPath, name)} ${hash("sha256", readFileSync(join(parentPath, name)))}`);
 
-describe.each(["ebfefac", "b9559bf", "833c77cc"])("an upgrade from %s", (release) => {
+describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %s", (release) => {
   let installation: Installation;
   let cluster: TestCluster;
   let orders: Orders;

@@ -28,7 +28,7 @@ export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
     const verdict = await verdictOf(isDue ? guardrails : [], turn.input, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files })),
     );
-    const refusal = refusalOnly(verdict, "`runStep`, or a cluster below feature level 4,");
+    const refusal = refusalOnly(verdict, "`runStep`");
     if (refusal !== undefined) return refusedMessage(refusal);
     const result = await step(turn);
     // The answers that a judge chooses from have been checked.

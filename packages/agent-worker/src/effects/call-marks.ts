@@ -1,6 +1,6 @@
 /** What a call has done beside returning a value. It is recorded with the result, so that a replay knows it too. From feature level 4. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Dispatch, type FactsDelta, type FileView, type Json, limits } from "@triad/protocol";
+import { type FactsDelta, type FileView, type Json, limits } from "@triad/protocol";
 
 export interface CallMarks {
   /** The files that it has made for the answer. */
@@ -13,8 +13,6 @@ export interface CallMarks {
 
 /** Those of the call that is running here. */
 export const callMarks: AsyncLocalStorage<CallMarks> = new AsyncLocalStorage();
-
-export const recordsMarks = ({ level = 0 }: Dispatch): boolean => level >= 4;
 
 export const newMarks = (): CallMarks => ({ files: [], isPrivate: false });
 

@@ -14,7 +14,7 @@ import { textToValue } from "../authoring/results/stored-value.ts";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
 import { AttachedFiles } from "./attached-files.ts";
 import { AttemptEnd, isCalledAgain } from "./attempt-end.ts";
-import { markPrivate, recordsMarks } from "./call-marks.ts";
+import { markPrivate } from "./call-marks.ts";
 import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
 import { checkCall, type EffectCall, effectKey, type JournalPorts, kindOf, never, type StepJournal } from "./effect-call.ts";
@@ -278,7 +278,7 @@ export class EffectJournal implements StepJournal {
   }
 
   private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
-    const outcome = outcomeOf(call, value, recordsMarks(this.dispatch) ? marks : undefined);
+    const outcome = outcomeOf(call, value, marks);
     const delivery = this.nextDelivery(call);
     const usage = kindOf(call).work === "model" ? usageOf(value) : {};
     // A result that can't be stored is recorded as a failure, but the call was made.

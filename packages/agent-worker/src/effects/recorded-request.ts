@@ -3,7 +3,6 @@ import { hash } from "node:crypto";
 import {
   BoundedMap,
   type Dispatch,
-  MESSAGES_LEVEL,
   type RecordedRequest,
   SELECTION_LENGTH_MAX,
   SENT_DIGEST_LENGTH,
@@ -24,12 +23,8 @@ export interface RequestToRecord {
   stored(): void;
 }
 
-export function toRecord(
-  { task, level = 0 }: Dispatch,
-  recorder: EffectRecorder,
-  sent: SentRequest | undefined,
-): RequestToRecord | undefined {
-  if (sent === undefined || level < MESSAGES_LEVEL || sent.selection.length > SELECTION_LENGTH_MAX) return undefined;
+export function toRecord({ task }: Dispatch, recorder: EffectRecorder, sent: SentRequest | undefined): RequestToRecord | undefined {
+  if (sent === undefined || sent.selection.length > SELECTION_LENGTH_MAX) return undefined;
   const digests = known.get(recorder) ?? new BoundedMap<true>(TEXTS_KEPT);
   known.set(recorder, digests);
   const all = sent.texts.map((whole) => {

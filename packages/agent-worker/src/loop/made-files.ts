@@ -1,5 +1,5 @@
 /** A file that a model makes is stored like any other. Its message keeps the reference, and its model gets the bytes back. */
-import { type FileView, isFile, type Json, limits, MESSAGES_LEVEL, type MessagePart, messageOf, TriadError } from "@triad/protocol";
+import { type FileView, isFile, type Json, limits, type MessagePart, messageOf, TriadError } from "@triad/protocol";
 import type { ModelAnswer } from "../model.ts";
 import type { ModelPorts } from "../models/ask-model.ts";
 import { PICTURES } from "../models/early-end.ts";
@@ -18,7 +18,7 @@ async function changed(value: Json, change: (leaf: string | FileView) => Promise
 
 /** The files are attached to the task's answer, except those of the model's thoughts. */
 export async function withStoredFiles<A extends ModelAnswer>(answer: A, { turn, dispatch }: RoundPorts): Promise<A> {
-  if (!Array.isArray(answer.parts) || (dispatch.level ?? 0) < MESSAGES_LEVEL) return answer;
+  if (!Array.isArray(answer.parts)) return answer;
   let count = 0;
   const store = async (base64: string, extension: string, attach: boolean): Promise<FileView | undefined> => {
     try {

@@ -1,5 +1,5 @@
 /** Runs an agent's own guardrails when it gets a task whose message was checked for another agent. */
-import { type Dispatch, MESSAGES_LEVEL, partsIn } from "@triad/protocol";
+import { type Dispatch, partsIn } from "@triad/protocol";
 import { refusalOnly, type Verdict, verdictOf } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { History } from "./history.ts";
@@ -26,7 +26,6 @@ export async function ownVerdict(ports: Pick<RoundPorts, "turn" | "definition" |
   const verdict = await verdictOf(definition.guardrails, turn.input, (check, input) =>
     check(turn.forGuardrails({ input, files: turn.files })),
   );
-  // Neither can store the new text.
-  if (dispatch.ensemble) return refusalOnly(verdict, "a member of an ensemble");
-  return (dispatch.level ?? 0) < MESSAGES_LEVEL ? refusalOnly(verdict, "a cluster below feature level 4") : verdict;
+  // A member can't store the new text.
+  return dispatch.ensemble ? refusalOnly(verdict, "a member of an ensemble") : verdict;
 }

@@ -115,9 +115,9 @@ function triadSays({ dispatch }: RoundPorts, part: MessagePart, model?: string):
   return { role: "triad", by: dispatch.agent, ...(model === undefined ? {} : { model }), parts: [part] };
 }
 
-function stored({ dispatch: { user, userFacts, level = 0 }, generation }: RoundPorts, messages: readonly ConversationMessage[]): string {
+function stored({ dispatch: { user, userFacts }, generation }: RoundPorts, messages: readonly ConversationMessage[]): string {
   const hasMemory = user !== undefined && userFacts !== undefined;
-  return roundText(hasMemory ? withMemoryOf(user, messages, generation.toolFacts.privateCalls) : messages, level);
+  return roundText(hasMemory ? withMemoryOf(user, messages, generation.toolFacts.privateCalls) : messages);
 }
 
 function goOn(ports: RoundPorts, messages: readonly ConversationMessage[], goesOn: "round" | "summary" = "round"): StepResult {

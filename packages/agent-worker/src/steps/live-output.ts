@@ -1,5 +1,5 @@
 /** What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and data for a page. */
-import { type Dispatch, type LivePart, MESSAGES_LEVEL, type RecordedData, type ShownData, TriadError } from "@triad/protocol";
+import { type Dispatch, type LivePart, type RecordedData, type ShownData, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
@@ -32,14 +32,9 @@ export class LiveOutput {
     this.ports = ports;
   }
 
-  /** Coordinators of the previous release know only text. */
-  private get isKnown(): boolean {
-    return (this.ports.dispatch.level ?? 0) >= MESSAGES_LEVEL;
-  }
-
   emit(delta: string, event: LiveChannel = "delta"): void {
     const { definition, dispatch, isOver, log, send } = this.ports;
-    if (isOver() || (event !== "parts" && holdsText(definition, dispatch)) || (event !== "delta" && !this.isKnown)) return;
+    if (isOver() || (event !== "parts" && holdsText(definition, dispatch))) return;
     this.emitted[event] ??= new EmittedText();
     const text = this.emitted[event].take(delta, log);
     if (text !== "") send(text, event);
@@ -56,7 +51,7 @@ export class LiveOutput {
     if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
     const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
     if (transient === true) this.part({ type: "data", ...shown });
-    else if (this.isKnown) {
+    else {
       // The record is known by its content, so code that runs again shows nothing twice.
       const digest = sha256(Buffer.from(JSON.stringify(shown)));
       this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), { kind: "data", id: digest });

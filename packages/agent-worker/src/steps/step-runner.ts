@@ -10,7 +10,6 @@ import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
 import { checkResult } from "../authoring/results/step-result.ts";
 import type { AgentTriple } from "../core/index.ts";
-import { recordsMarks } from "../effects/call-marks.ts";
 import type { Halt } from "../effects/effect-call.ts";
 import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../effects/step-failure.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
@@ -232,7 +231,7 @@ export class StepRunner {
         serviceMs: this.serviceMs(held),
         next,
         ...extras,
-        ...(files !== undefined && recordsMarks(dispatch) ? { files } : {}),
+        ...(files === undefined ? {} : { files }),
         bytes: bytes + (files?.length ?? 0) * FILE_BYTES,
         ...(quality === undefined ? {} : { quality }),
         ...(turn.viewReport === undefined ? {} : { view: turn.viewReport }),

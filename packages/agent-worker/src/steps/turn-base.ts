@@ -1,4 +1,4 @@
-import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent, TriadError } from "@triad/protocol";
+import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AskOptions, EffectOptions } from "../authoring/turn.ts";
@@ -180,8 +180,6 @@ export abstract class TurnBase {
 
   async ask(question: string, options: AskOptions = {}): Promise<never> {
     this.checkNames("ask", options);
-    if (options.inChat === "user" && (this.dispatch.level ?? 0) < 4)
-      throw new TriadError("TRIAD_NOT_AVAILABLE", 'turn.ask: `inChat: "user"` needs feature level 4 (see `triad level`)');
     this.randomness.turnOff("ask");
     // The type follows from the schema, which has been checked.
     return (await askPerson(question, options, this.effects)) as never;

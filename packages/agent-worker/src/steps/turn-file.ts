@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
-import { callMarks, recordsMarks, withLatest } from "../effects/call-marks.ts";
+import { callMarks, withLatest } from "../effects/call-marks.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import { within } from "../effects/within.ts";
 import { fileInOrder } from "./event-order.ts";
@@ -32,7 +32,7 @@ export async function makeFile(content: FileContent, name: string, attach: boole
 }
 
 async function stored(content: FileContent, name: string, attach: boolean, { dispatch, files, effects }: FilePorts): Promise<FileView> {
-  const marks = attach && recordsMarks(dispatch) ? callMarks.getStore() : undefined;
+  const marks = attach ? callMarks.getStore() : undefined;
   if (marks === undefined) return fileInOrder(await files.write(dispatch, content, name, { attach }));
   const check = (): unknown => effects.files.checked([...marks.files.map((file) => file.name), fileNameOf(String(name))]);
   check();

@@ -1,5 +1,5 @@
 /** The part of a turn that an agent with instructions needs: its system message, its history, and its rounds. */
-import { type Dispatch, MESSAGES_LEVEL, type TranscriptEvent, TriadError } from "@triad/protocol";
+import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -71,8 +71,7 @@ export class TurnLoop {
     const isMember =
       definition.instructed === "rounds" &&
       [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(({ kind }) => kind !== undefined);
-    if (isMember && (dispatch.level ?? 0) >= MESSAGES_LEVEL)
-      return newest({ ...history, entries }, dispatch, undefined, Math.max(room, 1)) as ModelMessage[];
+    if (isMember) return newest({ ...history, entries }, dispatch, undefined, Math.max(room, 1)) as ModelMessage[];
     return newestMessages({ ...history, entries }, readerOf(dispatch, model, tools, Math.max(room, 1)));
   }
 

@@ -1,6 +1,6 @@
 /** `turn.workspace`. In a step's own code, each call is an effect. Within a tool or another effect, that one's result is recorded with the change. */
 import { hash } from "node:crypto";
-import { type FactsDelta, isFileId, type Json, limits, MESSAGES_LEVEL, TriadError } from "@triad/protocol";
+import { type FactsDelta, isFileId, type Json, limits, TriadError } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
 import type { Turn } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
@@ -42,8 +42,6 @@ export class StepWorkspace implements Workspace {
   }
 
   private async recorded<T>(name: string, input: object, work: () => Promise<T>, kind: EffectCall["kind"] = "note"): Promise<T> {
-    if ((this.ports.dispatch.level ?? 0) < MESSAGES_LEVEL)
-      throw new TriadError("TRIAD_NOT_AVAILABLE", `a workspace needs feature level ${MESSAGES_LEVEL} (see \`triad level\`)`);
     const effects = this.ports.effects();
     if (within.getStore() === effects) return work();
     // Nobody must be asked whether a file was read or written, because doing it again does no harm.

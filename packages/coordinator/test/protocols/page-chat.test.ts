@@ -13,12 +13,11 @@ const OF_LEVEL_3 = sha256(encodeCanonical(["useChat", [""], "support"]));
 
 let state: MemoryState;
 let chat: PageChat;
-let level: number;
 let at: number;
 
 beforeEach(() => {
-  [state, level, at] = [ready(), 4, 2_000];
-  chat = new PageChat({ state: state as never, sha256, level: () => level }, KEY, "support");
+  [state, at] = [ready(), 2_000];
+  chat = new PageChat({ state: state as never, sha256 }, KEY, "support");
 });
 
 function write(task: string, user: string | undefined, digests = chat.digestsFor(user)): void {
@@ -32,8 +31,7 @@ function crowd(): void {
 
 const found = (user?: string): readonly string[] => chat.tasks(user).map(({ id }) => id);
 
-it.each([3, 4])("finds a user's task at level %i, whatever others send", (given) => {
-  level = given;
+it("finds a user's task, whatever others send", () => {
   write("asked", "ada");
   crowd();
   expect([found("ada"), found("user-1"), found().at(-1)]).toEqual([["asked"], ["crowd-1"], `crowd-${limits.REQUESTS_KEPT}`]);
@@ -44,13 +42,6 @@ it("keeps a chat of the previous release, whatever others send afterwards", () =
   crowd();
   write("next", "ada");
   expect(found("ada")).toEqual(["stored", "next"]);
-});
-
-it("shares a chat with a coordinator of the previous release", () => {
-  level = 3;
-  write("first", "ada");
-  write("second", "ada", [OF_LEVEL_3]);
-  expect([state.request(OF_LEVEL_3)?.tasks.length, found("ada"), found()]).toEqual([2, ["first", "second"], ["first", "second"]]);
 });
 
 it("lets nobody follow the task of another user, or of another person who has signed in", async () => {

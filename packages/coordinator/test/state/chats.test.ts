@@ -7,7 +7,6 @@ import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
-import { tooEarly } from "../../src/rules/released/older-levels.ts";
 import { chatMessageOf, chatOfTask } from "../../src/rules/state/chat-store.ts";
 import { factsOf } from "../../src/rules/state/facts.ts";
 import { fileFor } from "../../src/rules/state/files.ts";
@@ -207,11 +206,6 @@ it.each([
   state.run({ type: "Assign", assign: [pick(state, titling, 1, SCORING_AGENT, "w1")] });
   state.run(finished(state, titling, { output: "Of the model" }));
   expect([state.task(titling)?.status, chatOfTask(state.tx, state.task("t1"))?.title]).toEqual(["completed", expected]);
-});
-
-it("a cluster of level 3 refuses a team with `chats`", () => {
-  const [own, plain] = [registerTeam(manifest({ chats: { title: true } })), registerTeam()];
-  expect([tooEarly(own, 3)?.code, tooEarly(own, 4), tooEarly(plain, 3)]).toEqual(["TRIAD_NOT_AVAILABLE", undefined, undefined]);
 });
 
 it("a page of the list and an opened chat read as many records with 10,000 chats as with 100", async () => {

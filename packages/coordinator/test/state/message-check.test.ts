@@ -33,7 +33,7 @@ it("gives a conversation whose rounds are messages only to a worker that can rea
   const able = (): readonly string[] => sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
   state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
   expect(able()).toEqual(["new", "old"]);
-  const round = roundText([{ role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] }], FEATURE_LEVEL);
+  const round = roundText([{ role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] }]);
   state.one(finished(state, "t", { next: { kind: "handoff", to: "alice" }, round, goesOn: "round" }), 2_100);
   expect(able()).toEqual(["new"]);
 });

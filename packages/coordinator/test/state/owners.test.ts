@@ -1,7 +1,6 @@
 /** The lists and the limit of each person, and that nothing of them is left behind. */
 import { type Command, limits, type OpenTask } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { Guard } from "../../src/api/access/guard.ts";
 import { conversationsOf } from "../../src/api/views/user-view.ts";
 import { keys } from "../../src/rules/state/keys.ts";
 import { ownsFile } from "../../src/rules/state/owners.ts";
@@ -37,17 +36,6 @@ function upload(state: ObservedState, user: string): void {
 const listed = async (state: ObservedState, user: string, space?: string) => (await conversationsOf(state, user, space)).conversations;
 const left = (state: ObservedState): readonly string[] =>
   [...state.records.keys()].filter((key) => /^(wrote|owns|listed|minute|due\/own)\//.test(key));
-
-it("nobody acts for a person while the rules of feature level 3 apply, which know no owners", () => {
-  const state = ready();
-  const guard = new Guard({ state, clock: { wallMs: () => AT }, hasLeader: () => true });
-  const forAda = (level: number): string => {
-    state.records.set(keys.level, { level });
-    return guard.forUser({ who: "web", can: [], mayChat: true, space: "" }, "ada").user;
-  };
-  expect(() => forAda(3)).toThrow(expect.objectContaining({ code: "TRIAD_NOT_AVAILABLE" }));
-  expect(forAda(4)).toBe("ada");
-});
 
 it("each person has a minute of their own, in which a repeated request does not count", () => {
   const state = ready();

@@ -15,8 +15,6 @@ export const REFUSED = "refused";
 export const TRANSFER = "transfer_to_";
 /** The same for a call of another agent. */
 export const ASK = "ask_";
-/** From this feature level on, a round is stored as messages. */
-export const MESSAGES_LEVEL = 4;
 
 export interface SaidEvent {
   readonly type: "observed" | "opened" | "step" | "ended" | "round";
@@ -36,8 +34,8 @@ export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
 }
 
 /** The text of a `round` event. */
-export function roundText(messages: readonly ConversationMessage[], level: number): string {
-  return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));
+export function roundText(messages: readonly ConversationMessage[]): string {
+  return JSON.stringify({ messages });
 }
 
 /** The text of a `round` event as the API has shown it since feature level 3. */

@@ -3,7 +3,6 @@ export {
   ASK,
   CLUSTER_VOICE,
   holdsMessages,
-  MESSAGES_LEVEL,
   messagesOf,
   REFUSED,
   releasedText,

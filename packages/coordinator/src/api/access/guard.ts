@@ -8,7 +8,6 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { KEY_PREFIX, limits, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { needsLevel } from "../../rules/released/older-levels.ts";
 import { OWNER, UNCHECKED } from "../../rules/state/audit.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 
@@ -103,8 +102,7 @@ export class Guard {
    * @throws TriadError TRIAD_USER_MISSING, TRIAD_FORBIDDEN, TRIAD_NOT_AVAILABLE
    */
   forUser(caller: Caller, named: string | undefined): Caller & { readonly user: string } {
-    const { state, chat = CHAT_RULES_DEFAULT } = this.options;
-    needsLevel(4, state.level(), 'The right "chat" can be used');
+    const { chat = CHAT_RULES_DEFAULT } = this.options;
     const user = caller.subject === undefined ? named : caller.name;
     if (user !== undefined) return { ...caller, user, chat };
     if (caller.subject === undefined)

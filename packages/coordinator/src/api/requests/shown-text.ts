@@ -1,5 +1,5 @@
 /** Asks a worker what a running step has streamed so far, before its task is stopped. */
-import { MESSAGES_LEVEL, mintId, type NoteShown } from "@triad/protocol";
+import { mintId, type NoteShown } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/state-reader.ts";
 
@@ -17,7 +17,7 @@ interface Ports {
 export async function shownText({ state, clock, messenger, randomBytes }: Ports, task: string): Promise<NoteShown | undefined> {
   const { n: step = 0, members = [] } = state.task(task)?.step ?? {};
   const [member, ...others] = members;
-  if (member?.state !== "assigned" || member.worker === null || others.length > 0 || state.level() < MESSAGES_LEVEL) return undefined;
+  if (member?.state !== "assigned" || member.worker === null || others.length > 0) return undefined;
   if (state.agent(member.agent ?? "")?.manifest.instructed === undefined) return undefined;
   const { fence, worker } = member;
   const { promise, resolve } = Promise.withResolvers<string>();

@@ -4,7 +4,6 @@ import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
-import { sharesChatLists } from "../../rules/released/older-levels.ts";
 import { isUnchecked } from "../../rules/state/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
@@ -67,10 +66,10 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
     contextId ? session.sharedDigest("a2a", messageId, order, ...person) : session.digest("a2a", messageId, order, ...person);
   await session.ports.reads.current();
   // The users of one key may count alike too. A message that came before feature level 4 is known without its user.
-  const { state, level } = session.ports;
+  const { state } = session.ports;
   const isEarlier = (name: string): boolean =>
     state.request(digestOf(name)) === undefined && tasksOf(state, digestOf()).at(-1)?.user === name;
-  const person = user === undefined || sharesChatLists(level()) || isEarlier(user) ? [] : [user];
+  const person = user === undefined || isEarlier(user) ? [] : [user];
   const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
   // A person sets no facts, but may say who they are.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;

@@ -8,13 +8,12 @@
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
-import { sharesChatLists } from "../../rules/released/older-levels.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 
-type Ports = Pick<AdapterPorts, "state" | "sha256" | "level">;
+type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
 export class PageChat {
   private readonly ports: Ports;
@@ -29,7 +28,7 @@ export class PageChat {
 
   /** The digests that must lead to a new task of this user. */
   digestsFor(user: string | undefined): readonly string[] {
-    return [this.own(user), sharesChatLists(this.ports.level()) ? this.ofLevel3() : this.shared()];
+    return [this.own(user), this.shared()];
   }
 
   /** The oldest first. A user gets tasks without a user only as long as they have none of their own. */
@@ -61,7 +60,7 @@ export class PageChat {
   }
 }
 
-/** The second list decides the order. But a coordinator of the previous release may have added the latest task, to the first one alone. */
+/** The second list decides the order. But a coordinator of feature level 3 may have added the latest task, to the first one alone. */
 function merged(first: readonly TaskRecord[], second: readonly TaskRecord[]): readonly TaskRecord[] {
   const others = first.filter(({ id }) => !second.some((task) => task.id === id));
   const isNewer = (task: TaskRecord): boolean => second.every(({ openedAt }) => openedAt < task.openedAt);

@@ -9,7 +9,6 @@
  */
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
-import { needsLevel } from "../../rules/released/older-levels.ts";
 import { chatMessageOf } from "../../rules/state/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -45,7 +44,6 @@ export const nothingLeft = async (): Promise<void> => undefined;
 
 /** @throws TriadError if the request is refused */
 export async function takeStored(ports: AdapterPorts, caller: ChatRequest["caller"], chat: StoredChat, asked: UiRequest): Promise<Taken> {
-  needsLevel(4, ports.level(), "Chats can be stored");
   checkSpeakers(caller, asked.said);
   if (chat.record() === undefined) await adopt(ports, caller, chat, asked);
   for (let tries = 1; ; tries++) {

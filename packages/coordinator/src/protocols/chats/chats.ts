@@ -219,7 +219,7 @@ export class ChatMessage {
     namesAgent = true,
   ): Promise<string> {
     const { said, agent, caller } = this.request;
-    const { user = this.ports.level() < 4 ? undefined : caller.name } = namesOf(this.request);
+    const { user = caller.name } = namesOf(this.request);
     const input = inputOf(said);
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
