@@ -12,8 +12,8 @@ import type { AdapterPorts } from "../packages/coordinator/src/protocols/adapter
 import { chatsAdapter } from "../packages/coordinator/src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../packages/coordinator/src/protocols/ai-sdk/stored-chat.ts";
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";
-import { takeCheckpoint } from "../packages/coordinator/src/rules/state/checkpoint.ts";
-import { digestOf } from "../packages/coordinator/src/rules/state/registry.ts";
+import { takeCheckpoint } from "../packages/coordinator/src/rules/state/store/checkpoint.ts";
+import { digestOf } from "../packages/coordinator/src/rules/state/team/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import type { Command } from "../packages/protocol/src/index.ts";
 import team from "./shared/noop-team.ts";

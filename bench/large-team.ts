@@ -16,9 +16,9 @@ import { Planner } from "../packages/coordinator/src/leader/planner.ts";
 import { Router } from "../packages/coordinator/src/leader/router/router.ts";
 import { StateStore } from "../packages/coordinator/src/log/disk/state-store.ts";
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";
-import { Checkpoints } from "../packages/coordinator/src/rules/state/checkpoint.ts";
-import { keys } from "../packages/coordinator/src/rules/state/keys.ts";
-import { digestOf } from "../packages/coordinator/src/rules/state/registry.ts";
+import { keys } from "../packages/coordinator/src/rules/state/records/keys.ts";
+import { Checkpoints } from "../packages/coordinator/src/rules/state/store/checkpoint.ts";
+import { digestOf } from "../packages/coordinator/src/rules/state/team/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import {
   type Command,

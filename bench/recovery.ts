@@ -13,8 +13,8 @@ import { settleState, stateFolder } from "../packages/coordinator/src/log/disk/s
 import { StateStore } from "../packages/coordinator/src/log/disk/state-store.ts";
 import { NodeDisk } from "../packages/coordinator/src/log/disk/wal-disk-node.ts";
 import type { Entry } from "../packages/coordinator/src/raft/types.ts";
-import { takeCheckpoint } from "../packages/coordinator/src/rules/state/checkpoint.ts";
-import type { StateRecord } from "../packages/coordinator/src/rules/state/records.ts";
+import type { StateRecord } from "../packages/coordinator/src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../packages/coordinator/src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 

@@ -2,11 +2,11 @@
 import { spaceOf } from "@triad/protocol";
 import { StateCheckpoints } from "../../packages/coordinator/src/leader/state-checkpoints.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
-import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
-import type { StateRecord, TaskRecord } from "../../packages/coordinator/src/rules/state/records.ts";
-import { addToShare } from "../../packages/coordinator/src/rules/state/shares.ts";
-import { spaceAt } from "../../packages/coordinator/src/rules/state/spaces.ts";
-import { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
+import { addToShare } from "../../packages/coordinator/src/rules/state/accounts/shares.ts";
+import { spaceAt } from "../../packages/coordinator/src/rules/state/accounts/spaces.ts";
+import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
+import type { StateRecord, TaskRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
+import { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import { sha256 } from "../../packages/coordinator/src/sha256.ts";
 
 const PER_CHECKPOINT = 2_000;

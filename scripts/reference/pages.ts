@@ -1,7 +1,7 @@
 /** The files with generated parts, each with its current and its correct text. */
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { AGGREGATIONS } from "../../packages/protocol/src/aggregations.ts";
+import { AGGREGATIONS } from "../../packages/protocol/src/team/aggregations.ts";
 import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
@@ -40,7 +40,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   };
   return [
     ...PAGES.map((name) => pageOf(`docs/${name}`, (text) => filled(text, blocks))),
-    pageOf("packages/protocol/src/api-types.ts", apiTypes),
+    pageOf("packages/protocol/src/api/api-types.ts", apiTypes),
     pageOf("llms.txt", () => llmsText(readFileSync(join(ROOT, "docs/README.md"), "utf8"))),
     pageOf(DASHBOARD, (text) => dashboardWith(text, [...coordinators, ...workers])),
   ];

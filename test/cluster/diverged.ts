@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { readCheckpoint, StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
-import { hashWrites } from "../../packages/coordinator/src/rules/state/checkpoint.ts";
-import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
-import type { AgentRecord } from "../../packages/coordinator/src/rules/state/records.ts";
+import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
+import type { AgentRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
+import { hashWrites } from "../../packages/coordinator/src/rules/state/store/checkpoint.ts";
 import { scrape } from "../integration/support/prometheus.ts";
 
 export function divergedSuite(shared: () => TestCluster): void {

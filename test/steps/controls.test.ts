@@ -7,7 +7,7 @@ import { z } from "zod";
 import { replayRecording } from "../../packages/agent-worker/src/replay/replay-task.ts";
 import { airline, call, lines } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf, EXACT, recorded, setupOf } from "../../packages/agent-worker/test/support/replays.ts";
-import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
+import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import team, { digestOf, RECIPES, TOKEN } from "../integration/teams/controls.ts";
 
 const seats = (fields: object): ReturnType<typeof airline> => airline({}, fields as Partial<AgentConfig>);

@@ -15,7 +15,7 @@ import {
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { outcomeView } from "../../packages/coordinator/src/api/views/score-view.ts";
-import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
+import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const prompt = { template: "{{input:text}}" };

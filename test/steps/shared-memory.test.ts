@@ -6,7 +6,7 @@ import { type ScriptedAnswer, type TestConversation, testConversation } from "..
 import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
-import { hasWritten } from "../../packages/coordinator/src/rules/state/owners.ts";
+import { hasWritten } from "../../packages/coordinator/src/rules/state/accounts/owners.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const SECRET = "zygomycosis";

@@ -7,9 +7,9 @@ import { z } from "zod";
 import { airline, call, lines } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
-import type { EffectRecord } from "../../packages/coordinator/src/rules/state/records.ts";
+import type { EffectRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
 
-import type { Transaction } from "../../packages/coordinator/src/rules/state/transaction.ts";
+import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 
 const MODEL = "openai:any";
 const stored = (chat: TestConversation): string =>

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import type { AgentConfig, EffectOptions, Turn } from "../../packages/agent-worker/src/index.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { keys } from "../../packages/coordinator/src/rules/state/keys.ts";
+import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const ONCE = { retry: { attempts: 1 } };

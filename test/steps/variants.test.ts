@@ -6,7 +6,7 @@ import { type AnyTeamConfig, defineAgent, defineTeam, digestOf, manifestOf, type
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { variantViews } from "../../packages/coordinator/src/api/views/variant-view.ts";
-import { placeOf } from "../../packages/coordinator/src/rules/state/version-choice.ts";
+import { placeOf } from "../../packages/coordinator/src/rules/state/store/version-choice.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const say = (turn: Turn) => turn.finish({ output: turn.prompt() });

@@ -2,8 +2,8 @@
 import { hash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { bodyHead, bodyRefSchema, chunkCount, joinBody, splitBody } from "../src/body.ts";
 import { BODY_HEAD_LENGTH, CHUNK_BYTES_MAX } from "../src/limits.ts";
+import { bodyHead, bodyRefSchema, chunkCount, joinBody, splitBody } from "../src/wire/body.ts";
 
 const sha256 = (bytes: Uint8Array): string => hash("sha256", bytes, "hex");
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -4,9 +4,9 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Canonical, CanonicalError, canonicalLength, encodeCanonical, encodeCanonicalPairs } from "../src/canonical.ts";
-import { decodeCanonical } from "../src/canonical-reader.ts";
-import { utf8Length } from "../src/utf8.ts";
+import { utf8Length } from "../src/text/utf8.ts";
+import { type Canonical, CanonicalError, canonicalLength, encodeCanonical, encodeCanonicalPairs } from "../src/wire/canonical.ts";
+import { decodeCanonical } from "../src/wire/canonical-reader.ts";
 import { json } from "./arbitraries.ts";
 import golden from "./golden/canonical.json" with { type: "json" };
 import { referenceCanonical } from "./reference-canonical.ts";

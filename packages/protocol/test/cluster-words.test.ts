@@ -1,7 +1,7 @@
 /** Each fault of a cluster is told with its time and the next step, and nothing past is told as a present risk. */
 import { describe, expect, it } from "vitest";
-import type { ClusterView, CoordinatorView } from "../src/api-types.ts";
-import { clusterFaults, clusterHealth, isDiskFull } from "../src/cluster-words.ts";
+import type { ClusterView, CoordinatorView } from "../src/api/api-types.ts";
+import { clusterFaults, clusterHealth, isDiskFull } from "../src/display/cluster-words.ts";
 
 const NOW = Date.parse("2026-01-01T12:00:00Z");
 const since = new Date(NOW - 90_000).toISOString();

@@ -5,17 +5,7 @@
 import fc from "fast-check";
 import { Packr } from "msgpackr";
 import { describe, expect, it } from "vitest";
-import {
-  checkCommand,
-  decodeCommands,
-  decodeDispatchBody,
-  decodeMessage,
-  ENVELOPE_VERSION,
-  encodeCommands,
-  encodeDispatchBody,
-  encodeMessage,
-} from "../src/codec.ts";
-import type { Command, CommandType } from "../src/commands.ts";
+import type { Command, CommandType } from "../src/commands/commands.ts";
 import { TriadError } from "../src/errors.ts";
 import {
   ENTRY_BYTES_MAX,
@@ -25,8 +15,18 @@ import {
   FRAME_DEPTH_MAX,
   INLINE_BODY_BYTES_MAX,
 } from "../src/limits.ts";
-import type { Heartbeat, MessageKind } from "../src/messages.ts";
-import { ROUTING_DIM } from "../src/triple.ts";
+import { ROUTING_DIM } from "../src/team/triple.ts";
+import {
+  checkCommand,
+  decodeCommands,
+  decodeDispatchBody,
+  decodeMessage,
+  ENVELOPE_VERSION,
+  encodeCommands,
+  encodeDispatchBody,
+  encodeMessage,
+} from "../src/wire/codec.ts";
+import type { Heartbeat, MessageKind } from "../src/wire/messages.ts";
 import { command, commandByType, dispatchBody, message, messageByKind, text } from "./arbitraries.ts";
 
 const plain = new Packr({ useRecords: false, variableMapSize: true });

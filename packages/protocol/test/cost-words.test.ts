@@ -1,6 +1,6 @@
 /** Costs as people read them. */
 import { expect, it } from "vitest";
-import { costWords } from "../src/figures.ts";
+import { costWords } from "../src/display/figures.ts";
 
 it.each([
   [100, 0.00000012, "$0.00000012"],

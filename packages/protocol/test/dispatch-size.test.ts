@@ -1,8 +1,8 @@
 /** A dispatch with every part at its limit still fits a frame. */
 import { expect, test } from "vitest";
-import { encodeDispatchBody, encodeMessage } from "../src/codec.ts";
 import * as limits from "../src/limits.ts";
-import type { DispatchBody } from "../src/messages.ts";
+import { encodeDispatchBody, encodeMessage } from "../src/wire/codec.ts";
+import type { DispatchBody } from "../src/wire/messages.ts";
 
 const EVENTS = limits.DISPATCH_EVENTS_MAX;
 const HASH = "f".repeat(64);

@@ -1,6 +1,7 @@
 /** The default embedder: vectors have unit length, never change (golden file), and are closer for similar texts. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { CONTEXT_DIM, ROUTING_DIM } from "../src/team/triple.ts";
 import {
   cosineInt8,
   embedText,
@@ -11,8 +12,7 @@ import {
   normaliseText,
   quantiseRouting,
   quantiseScaled,
-} from "../src/embedding.ts";
-import { CONTEXT_DIM, ROUTING_DIM } from "../src/triple.ts";
+} from "../src/text/embedding.ts";
 import { text } from "./arbitraries.ts";
 import golden from "./golden/embedding.json" with { type: "json" };
 

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { z } from "zod";
-import { commandSchema } from "../src/commands.ts";
-import { isDispatchBody, isFinishedStep, isHotMessage, isPlainCommand } from "../src/hot-checks.ts";
-import { dispatchBodySchema, messageSchema } from "../src/messages.ts";
+import { commandSchema } from "../src/commands/commands.ts";
+import { isDispatchBody, isFinishedStep, isHotMessage, isPlainCommand } from "../src/wire/hot-checks.ts";
+import { dispatchBodySchema, messageSchema } from "../src/wire/messages.ts";
 import { commandByType, dispatchBody, dispatchItem, result } from "./arbitraries.ts";
 
 type Tree = { [name: string]: unknown } | unknown[];

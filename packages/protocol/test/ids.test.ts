@@ -1,7 +1,7 @@
 /** Generated ids are valid everywhere, and use all the random bytes that they get. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type IdKind, isId, isToken, mintId, nameIn, spaceOf } from "../src/ids.ts";
+import { type IdKind, isId, isToken, mintId, nameIn, spaceOf } from "../src/tasks/ids.ts";
 
 const kinds: readonly IdKind[] = ["task", "conversation", "request", "boot", "node", "cluster"];
 const bytes = fc.uint8Array({ minLength: 26, maxLength: 26 });

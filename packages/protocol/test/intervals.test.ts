@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { comparisonOf, differenceInterval, intervalWords, meanInterval, type ScoreSums, sumsOf } from "../src/intervals.ts";
+import { comparisonOf, differenceInterval, intervalWords, meanInterval, type ScoreSums, sumsOf } from "../src/team/intervals.ts";
 
 const shareOf = (ones: number, count: number): ScoreSums => ({ count, sum: ones, squares: ones });
 

@@ -1,7 +1,7 @@
 /** A value that isJson accepts survives JSON, and has no key that could pollute a prototype. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { isFactName, isJson } from "../src/json.ts";
+import { isFactName, isJson } from "../src/text/json.ts";
 import { json } from "./arbitraries.ts";
 
 describe("isJson", () => {

@@ -1,6 +1,6 @@
 /** Tests the measurement of an event loop's lag, with a simulated loop. */
 import { expect, it } from "vitest";
-import { LoopLag } from "../src/loop-lag.ts";
+import { LoopLag } from "../src/runtime/loop-lag.ts";
 
 function simulatedLoop(): { readonly lag: LoopLag; readonly ticks: number[]; wait(ms: number): void; block(ms: number): void } {
   let [nowMs, activeMs] = [0, 0];

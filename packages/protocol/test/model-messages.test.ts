@@ -1,6 +1,6 @@
 /** Calls of models read as the same messages, however they were made. */
 import { expect, test } from "vitest";
-import { jsonBeginning } from "../src/json-beginning.ts";
+import { jsonBeginning } from "../src/text/json-beginning.ts";
 import { type Json, messageText, modelCallWords } from "../src/words.ts";
 
 const generated = {

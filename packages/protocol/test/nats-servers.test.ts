@@ -3,8 +3,8 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { eventually, NatsServer } from "@triad/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { connectNats } from "../src/nats-connection.ts";
-import { ServerSearch } from "../src/nats-servers.ts";
+import { connectNats } from "../src/nats/nats-connection.ts";
+import { ServerSearch } from "../src/nats/nats-servers.ts";
 
 const LIST = ["10.0.0.5:4222", "10.0.0.6:4222", "10.0.0.7:4222"];
 const TURN_MS = 250;

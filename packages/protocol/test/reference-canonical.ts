@@ -1,5 +1,5 @@
 /** A second encoder for canonical bytes, written from the definition without regard for speed. The real encoder is checked against it. */
-import type { Canonical } from "../src/canonical.ts";
+import type { Canonical } from "../src/wire/canonical.ts";
 
 /** Unsigned LEB128, with BigInt. */
 function leb128(value: bigint): number[] {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseStart } from "../src/start-at.ts";
+import { parseStart } from "../src/time/start-at.ts";
 
 /** Half past midnight on January 2 in Berlin. In New York, it is still January 1. */
 const NOW = Date.parse("2030-01-01T23:30Z");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withoutEchoes } from "../src/stop-signal.ts";
+import { withoutEchoes } from "../src/runtime/stop-signal.ts";
 
 it("a repeated SIGTERM within a second is one request to stop, and Ctrl-C counts each time", () => {
   const heard: string[] = [];

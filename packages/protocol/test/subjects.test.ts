@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TriadError } from "../src/errors.ts";
-import { DISCOVER_SUBJECT, type ParsedSubject, parseSubject, type RaftLane, subjectsOf } from "../src/subjects.ts";
+import { DISCOVER_SUBJECT, type ParsedSubject, parseSubject, type RaftLane, subjectsOf } from "../src/nats/subjects.ts";
 import { anyCharacter } from "./any-character.ts";
 import { token } from "./arbitraries.ts";
 

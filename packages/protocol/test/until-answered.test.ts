@@ -1,6 +1,6 @@
 /** Who is asked, when, and which error ends it. */
 import { describe, expect, it } from "vitest";
-import { type Attempt, type RepeatedRequest, untilAnswered } from "../src/until-answered.ts";
+import { type Attempt, type RepeatedRequest, untilAnswered } from "../src/nats/until-answered.ts";
 
 /** A clock on which each pause ends at once. */
 function quickClock() {

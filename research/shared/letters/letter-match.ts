@@ -1,8 +1,8 @@
 /** The router of feature level 1, which experiments compare with. It routes by hashed letters, among the agents with examples. */
 import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
 import type { Fit, Matched, RoutedText, TextMatch } from "../../../packages/coordinator/src/rules/routing/text-match.ts";
-import { keys } from "../../../packages/coordinator/src/rules/state/keys.ts";
-import type { StateReader } from "../../../packages/coordinator/src/rules/state/state-reader.ts";
+import { keys } from "../../../packages/coordinator/src/rules/state/records/keys.ts";
+import type { StateReader } from "../../../packages/coordinator/src/rules/state/store/state-reader.ts";
 import { bestAffinity, lastTurnAffinity } from "./prototypes.ts";
 import { TextIndex } from "./text-index.ts";
 

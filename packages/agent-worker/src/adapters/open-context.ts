@@ -1,4 +1,4 @@
-/** Decrypts the `runtimeContext` of a task. protocol/src/runtime-context.ts has the format. */
+/** Decrypts the `runtimeContext` of a task. protocol/src/tasks/runtime-context.ts has the format. */
 import { createDecipheriv, hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { CONTEXT_CIPHER, contextSecret, type RuntimeContext, TriadError } from "@triad/protocol";

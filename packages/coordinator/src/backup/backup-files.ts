@@ -12,8 +12,8 @@ import { readRecords } from "../log/disk/state-store.ts";
 import { folderStore } from "../log/files/folder-store.ts";
 import { namedStore } from "../log/files/named-store.ts";
 import { MissingObject, type ObjectStore } from "../log/files/object-store.ts";
-import type { FileRecord } from "../rules/state/file-records.ts";
-import { keys } from "../rules/state/keys.ts";
+import type { FileRecord } from "../rules/state/records/file-records.ts";
+import { keys } from "../rules/state/records/keys.ts";
 import { readBackup } from "./backup-reader.ts";
 import { withFile } from "./with-file.ts";
 

@@ -2,8 +2,8 @@
 import { createHash, hash } from "node:crypto";
 import { createTarPacker, type TarPackController } from "modern-tar";
 import { readKeys, readRecord } from "../log/disk/state-store.ts";
-import { keys } from "../rules/state/keys.ts";
-import type { LevelRecord } from "../rules/state/records.ts";
+import { keys } from "../rules/state/records/keys.ts";
+import type { LevelRecord } from "../rules/state/records/records.ts";
 import { type BackupContents, type BackupOrigin, headText, PARTS } from "./backup-format.ts";
 import { withFile } from "./with-file.ts";
 

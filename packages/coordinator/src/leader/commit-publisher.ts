@@ -4,7 +4,7 @@
  */
 import type { Assignment, DecisionsPublished } from "@triad/protocol";
 import type { Clock, Messenger } from "../ports.ts";
-import type { StateEvent } from "../rules/state/application.ts";
+import type { StateEvent } from "../rules/state/store/application.ts";
 
 /** Entries applied in this iteration and not yet published. */
 interface Unpublished {

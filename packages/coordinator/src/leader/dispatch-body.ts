@@ -1,17 +1,17 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
 import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
-import { leftOf, tightestBudget } from "../rules/state/budget.ts";
-import { isInCheck } from "../rules/state/check-state.ts";
-import { heardInput } from "../rules/state/input-records.ts";
-import { answersToJoin } from "../rules/state/joined-answer.ts";
-import { journalFor } from "../rules/state/journal.ts";
-import { type PinnedView, viewOf } from "../rules/state/pinned-view.ts";
-import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records.ts";
-import { contextOf } from "../rules/state/runtime-context.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
-import { paidInStep } from "../rules/state/usage.ts";
-import { hasOthersAnswer, userFactsAt } from "../rules/state/user-facts.ts";
+import { leftOf, tightestBudget } from "../rules/state/accounts/budget.ts";
+import { type PinnedView, viewOf } from "../rules/state/conversations/pinned-view.ts";
+import { hasOthersAnswer, userFactsAt } from "../rules/state/conversations/user-facts.ts";
+import { heardInput } from "../rules/state/records/input-records.ts";
+import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records/records.ts";
+import { isInCheck } from "../rules/state/store/check-state.ts";
+import { journalFor } from "../rules/state/store/journal.ts";
+import { contextOf } from "../rules/state/store/runtime-context.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
+import { paidInStep } from "../rules/state/store/usage.ts";
+import { answersToJoin } from "../rules/state/tasks/joined-answer.ts";
 import { contextFor } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";

@@ -1,7 +1,7 @@
 /** What a dispatch says about C, the agent's context vector. Most steps never read it, so the worker computes it from the transcript if one does. */
 import type { DispatchBody, TranscriptEvent } from "@triad/protocol";
-import { termsOf, trustOf } from "../rules/state/learning.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
+import { termsOf, trustOf } from "../rules/state/learning/learning.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
 
 const NO_BYTES = new Uint8Array(0);
 

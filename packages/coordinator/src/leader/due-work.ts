@@ -1,8 +1,8 @@
 /** What the passing of time does to an open task: it starts, expires, tries a step again, or ends a sleep or a question. */
 import type { Command } from "@triad/protocol";
-import { asked } from "../rules/state/journal.ts";
-import type { TaskRecord } from "../rules/state/records.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
+import type { TaskRecord } from "../rules/state/records/records.ts";
+import { asked } from "../rules/state/store/journal.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
 
 /** The log times at which something of the task is due, except for its deadline. */
 export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {

@@ -1,7 +1,7 @@
 /** What a dispatch says about the end of the conversation: where the step's view of it ends, and what has come since. */
 import { type DispatchBody, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
-import type { PinnedView } from "../rules/state/pinned-view.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
+import type { PinnedView } from "../rules/state/conversations/pinned-view.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
 
 export function endOfView(tx: StateReader, view: PinnedView): Pick<DispatchBody, "eventsTotal" | "root" | "newer" | "unpinned"> {
   const { conversation, sees, isPinned } = view;

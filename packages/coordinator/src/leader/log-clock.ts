@@ -7,7 +7,7 @@
  */
 
 import type { Clock, NextPass } from "../ports.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
 
 const SLOWER = 0.9;
 

@@ -1,8 +1,8 @@
 /** What the step that computes a score is told about the scored task, beside the conversation. */
 import { calledName, type DispatchBody, hasOnlyAsked, isAgentsDeed, SCORED_CALLS_MAX, type ScoredDispatch } from "@triad/protocol";
-import { heardInput } from "../rules/state/input-records.ts";
-import type { EffectRecord, TaskRecord } from "../rules/state/records.ts";
-import type { StateReader } from "../rules/state/state-reader.ts";
+import { heardInput } from "../rules/state/records/input-records.ts";
+import type { EffectRecord, TaskRecord } from "../rules/state/records/records.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
 
 /** For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the dispatch fits a frame. */
 const CALLS_LENGTH_MAX = 48_000;

@@ -1,9 +1,9 @@
 /** Gives a leader the conversation that a recorded task began with. */
 import type { Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
-import { Application } from "../rules/state/application.ts";
-import { mergeFacts } from "../rules/state/facts.ts";
-import { newConversation } from "../rules/state/task-lifecycle.ts";
+import { mergeFacts } from "../rules/state/conversations/facts.ts";
+import { Application } from "../rules/state/store/application.ts";
+import { newConversation } from "../rules/state/tasks/task-lifecycle.ts";
 import type { MemoryLeader } from "./memory-leader.ts";
 
 /** The events keep their times, and so their ids. @param store keeps a text that is too large for an event */

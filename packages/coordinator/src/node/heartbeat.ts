@@ -14,7 +14,7 @@ import type { RaftDriver } from "../log/driver/raft-driver.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
 import { schedulePass } from "../passes.ts";
 import { NONE } from "../raft/types.ts";
-import { tripleBytes } from "../rules/state/triple-bytes.ts";
+import { tripleBytes } from "../rules/state/learning/triple-bytes.ts";
 import { noteLog } from "./log-upkeep.ts";
 import type { Parts } from "./parts.ts";
 

@@ -20,9 +20,9 @@ import { SnapshotService } from "../log/snapshot/snapshot-service.ts";
 import type { NatsLink } from "../nats/nats-link.ts";
 import { natsSnapshotBus } from "../nats/snapshot-bus.ts";
 import type { Snapshot } from "../raft/types.ts";
-import { keys } from "../rules/state/keys.ts";
-import { confStateIn, type MembersRecord } from "../rules/state/members.ts";
-import type { LevelRecord } from "../rules/state/records.ts";
+import { keys } from "../rules/state/records/keys.ts";
+import { confStateIn, type MembersRecord } from "../rules/state/records/members.ts";
+import type { LevelRecord } from "../rules/state/records/records.ts";
 import type { NodeClock } from "./node-clock.ts";
 
 export interface LogUpkeepParts {

@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
 import type { Replica } from "../leader/replica.ts";
-import { keys } from "../rules/state/keys.ts";
+import { keys } from "../rules/state/records/keys.ts";
 import { sha256 } from "../sha256.ts";
 import type { Parts } from "./parts.ts";
 

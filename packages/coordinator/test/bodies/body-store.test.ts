@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { NoRoomError } from "../../src/log/disk/chunk-store.ts";
 import { BodyStore } from "../../src/log/large-outputs/body-store.ts";
 import type { ChunkFiles } from "../../src/log/large-outputs/ports.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { MemoryState, sha256 } from "../state/memory-state.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 

@@ -5,9 +5,9 @@ import { eventually } from "@triad/testkit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { bucketStore } from "../../src/log/files/bucket-store.ts";
 import { FileKeeper, type Upload } from "../../src/log/files/file-keeper.ts";
-import type { FileRecord } from "../../src/rules/state/file-records.ts";
-import { fileOf } from "../../src/rules/state/files.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { fileOf } from "../../src/rules/state/conversations/files.ts";
+import type { FileRecord } from "../../src/rules/state/records/file-records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
 import { failure, SimulatedBucket } from "./simulated-bucket.ts";
 

@@ -30,7 +30,7 @@ import type { ReadApi } from "../../src/api/reads/reads.ts";
 import type { AskedEffect, PersonAnswer, ScheduleRequest, SubmitRequest } from "../../src/api/requests/api.ts";
 import type { CommandApi } from "../../src/api/requests/commands.ts";
 import type { TaskStreamEvent } from "../../src/api/views/task-event-view.ts";
-import { NO_SUMS } from "../../src/rules/state/usage-sums.ts";
+import { NO_SUMS } from "../../src/rules/state/accounts/usage-sums.ts";
 
 const PARTS = { time: -0.1, cost: 0, affinity: 0.2, quality: 0.8, incumbent: 0 };
 const AT = "2026-01-02T03:04:05.000Z";

@@ -2,7 +2,7 @@
 import type { OverviewView, Sample, TaskRow } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { CHANGED_MAX, type LiveEvent, LiveFeed, VIEWERS_MAX } from "../../src/api/reads/live-feed.ts";
-import type { StateEvent } from "../../src/rules/state/application.ts";
+import type { StateEvent } from "../../src/rules/state/store/application.ts";
 
 const row = (task: string): TaskRow => ({
   task,

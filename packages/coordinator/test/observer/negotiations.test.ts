@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { stepsOf } from "../../src/api/views/task-view.ts";
 import { contextFor } from "../../src/leader/dispatched-context.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { turnsOf } from "./observed-state.ts";
 

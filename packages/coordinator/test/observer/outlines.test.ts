@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Outline, Outlines, type Room, wholeRoom } from "../../src/api/views/outlines.ts";
 import { Pace } from "../../src/api/views/pace.ts";
-import type { StepRecord, TaskEventRecord, TaskRecord } from "../../src/rules/state/records.ts";
-import type { StateReader } from "../../src/rules/state/state-reader.ts";
+import type { StepRecord, TaskEventRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
+import type { StateReader } from "../../src/rules/state/store/state-reader.ts";
 
 class Loop {
   reads = 0;

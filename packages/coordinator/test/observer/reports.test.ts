@@ -6,9 +6,9 @@ import { usageReport } from "../../src/api/views/usage-report.ts";
 import { HistoryKeeper } from "../../src/leader/cluster-status/history-keeper.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { checkAnswer } from "../../src/leader/questions/answer-check.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { HistoryEntryRecord } from "../../src/rules/state/report-records.ts";
-import { DAY_MS } from "../../src/rules/state/usage-sums.ts";
+import { DAY_MS } from "../../src/rules/state/accounts/usage-sums.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { HistoryEntryRecord } from "../../src/rules/state/records/report-records.ts";
 import { fenceOf, finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 

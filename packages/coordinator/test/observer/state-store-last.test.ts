@@ -5,10 +5,10 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { StateStore } from "../../src/log/disk/state-store.ts";
-import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
-import { Transaction } from "../../src/rules/state/transaction.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
+import { Transaction } from "../../src/rules/state/store/transaction.ts";
 import { sha256 } from "../state/memory-state.ts";
 
 it("last(), first() after a key, and peek() agree with list() and get()", async () => {

@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from "vitest";
 import type { TaskListQuery } from "../../src/api/reads/api.ts";
 import { TaskList } from "../../src/api/reads/task-list.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState, turnsOf } from "./observed-state.ts";
 

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { TaskSteps } from "../../src/api/views/task-steps.ts";
-import type { StepRecord, TaskRecord } from "../../src/rules/state/records.ts";
-import type { StateReader } from "../../src/rules/state/state-reader.ts";
+import type { StepRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
+import type { StateReader } from "../../src/rules/state/store/state-reader.ts";
 
 class Loop {
   readonly rounds: StepRecord[] = [];

@@ -5,7 +5,7 @@ import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { PageChat } from "../../src/protocols/ai-sdk/page-chat.ts";
 import { isOwnTask, noteOpener } from "../../src/protocols/chats/own-task.ts";
-import type { TaskRecord } from "../../src/rules/state/records.ts";
+import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { type MemoryState, openTask, ready, sha256 } from "../state/memory-state.ts";
 
 const KEY: Caller = { who: "web", space: "", can: ["submit"] };

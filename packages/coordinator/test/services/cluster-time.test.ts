@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterTime } from "../../src/leader/cluster-status/cluster-time.ts";
 import { LogClock } from "../../src/leader/log-clock.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 import { TestState } from "./single-coordinator.ts";
 

@@ -2,7 +2,7 @@
 import { limits, type TranscriptEvent } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { conversationView } from "../../src/api/views/conversation-view.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { ObservedState, turnsOf } from "../observer/observed-state.ts";
 import { finished, openTask, pick, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 

@@ -2,7 +2,7 @@
 import { type DispatchItem, decodeDispatchBody, FEATURE_LEVEL, type Heartbeat, type Json, limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { equalRequestsMakeOneTask } from "./one-task.ts";
 import { SingleCoordinator } from "./single-coordinator.ts";

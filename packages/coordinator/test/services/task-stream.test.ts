@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { EarlyEvents } from "../../src/api/streams/early-events.ts";
 import { TaskStream } from "../../src/api/streams/task-stream.ts";
 import type { Messenger } from "../../src/ports.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import { MemoryState } from "../state/memory-state.ts";
 import { SingleCoordinator } from "./single-coordinator.ts";
 

@@ -7,8 +7,8 @@ import { OtlpTraces } from "../../src/api/tracing/otlp-traces.ts";
 import { SpanContent } from "../../src/api/tracing/span-content.ts";
 import { type TraceSpan, taskTrace } from "../../src/api/tracing/task-trace.ts";
 import { samplerOf } from "../../src/api/tracing/trace-sampler.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { TaskRecord } from "../../src/rules/state/records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { ObservedState } from "../observer/observed-state.ts";
 import { fenceOf, finished, openTask, pick, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 

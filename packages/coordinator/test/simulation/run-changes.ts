@@ -3,7 +3,7 @@
  * leave, sometimes the leader. Everything that holds for fixed members must hold here too. In the end, the remaining members must agree and serve.
  */
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
-import { changeOf, type MemberMove } from "../../src/rules/state/members.ts";
+import { changeOf, type MemberMove } from "../../src/rules/state/records/members.ts";
 import { Invariants } from "./invariants.ts";
 import { Nemesis, PAUSE_MS_MAX } from "./nemesis.ts";
 import { SimNode, type SimWorld } from "./sim-node.ts";

@@ -10,8 +10,8 @@ import { nextStateFolder, stateFolder } from "../../src/log/disk/state-folder.ts
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
 import type { SnapshotImage } from "../../src/log/snapshot/ports.ts";
 import { NodeClock } from "../../src/node/node-clock.ts";
-import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../state/memory-state.ts";
 
 const CONF_STATE = { voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { nextStateFolder, promoteState, settleState, stageState, stateFolder } from "../../src/log/disk/state-folder.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
-import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../state/memory-state.ts";
 
 let dir: string;

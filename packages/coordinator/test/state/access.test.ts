@@ -1,10 +1,10 @@
 /** Keys, spaces with their limits, and the audit log, as the log builds them. */
 import { limits, MEANING_DIM, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import type { AuditRecord } from "../../src/rules/state/access-records.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import { lessonsOf } from "../../src/rules/state/lessons.ts";
-import { monthOf, spaceAt } from "../../src/rules/state/spaces.ts";
+import { monthOf, spaceAt } from "../../src/rules/state/accounts/spaces.ts";
+import { lessonsOf } from "../../src/rules/state/learning/lessons.ts";
+import type { AuditRecord } from "../../src/rules/state/records/access-records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 const MINUTE = 60_000;

@@ -2,7 +2,7 @@
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { applyCommand } from "../../src/rules/state/apply.ts";
-import { Transaction } from "../../src/rules/state/transaction.ts";
+import { Transaction } from "../../src/rules/state/store/transaction.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, ready, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
 describe("a step", () => {

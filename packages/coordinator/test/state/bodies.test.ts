@@ -2,8 +2,8 @@
 import type { BodyRef } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { ChunkRecord } from "../../src/rules/state/records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { ChunkRecord } from "../../src/rules/state/records/records.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 import { check, move, playToTheEnd, storedOutput } from "./random-history.ts";
 

@@ -1,7 +1,7 @@
 /** A task's budget: the cost of committed steps is counted in the same entry, and a hand-off beyond the budget fails the task. */
 import type { CommandResult, StepFinished } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { fenceOf, finished, MemoryState, openTask, pick, ready, registerTeam, registerWorker } from "./memory-state.ts";
 
 const costs = (costUsd: number): Pick<StepFinished, "usage"> => ({ usage: { tokensIn: 10, tokensOut: 1, costUsd } });

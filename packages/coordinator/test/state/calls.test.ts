@@ -3,7 +3,7 @@ import type { Assignment, CallOrder, EffectIntended, StepFailed } from "@triad/p
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { awaitedTasks } from "../../src/api/views/called-tasks.ts";
-import { journalFor } from "../../src/rules/state/journal.ts";
+import { journalFor } from "../../src/rules/state/store/journal.ts";
 import { fenceOf, finished, type MemoryState, manifest, openTask, pick, ready, registerTeam } from "./memory-state.ts";
 
 function begun(more: Parameters<typeof openTask>[1] = {}): MemoryState {

@@ -7,11 +7,11 @@ import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
-import { chatMessageOf, chatOfTask } from "../../src/rules/state/chat-store.ts";
-import { factsOf } from "../../src/rules/state/facts.ts";
-import { fileFor } from "../../src/rules/state/files.ts";
-import type { StateRecord, TaskRecord } from "../../src/rules/state/records.ts";
-import { anythingDue } from "../../src/rules/state/retention.ts";
+import { chatMessageOf, chatOfTask } from "../../src/rules/state/conversations/chat-store.ts";
+import { factsOf } from "../../src/rules/state/conversations/facts.ts";
+import { fileFor } from "../../src/rules/state/conversations/files.ts";
+import type { StateRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
+import { anythingDue } from "../../src/rules/state/retention/retention.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
 const DAY_MS = 24 * 3_600_000;

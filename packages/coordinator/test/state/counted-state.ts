@@ -1,7 +1,7 @@
 /** A state that counts the records of each command, and long tasks in it. */
 import { type Command, type CommandResult, type EffectIntended, limits, type StepFinished } from "@triad/protocol";
-import { entriesAfter } from "../../src/rules/state/keys.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import { entriesAfter } from "../../src/rules/state/records/keys.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 
 export const ROUNDS = 10_000;

@@ -2,10 +2,10 @@
 import { type Command, encodeLevelEntry, hasShare, limits, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import { addToShare, shareOf } from "../../src/rules/state/shares.ts";
+import { addToShare, shareOf } from "../../src/rules/state/accounts/shares.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { StateMachine } from "../../src/rules/state/state-machine.ts";
-import type { Writes } from "../../src/rules/state/transaction.ts";
+import type { Writes } from "../../src/rules/state/store/transaction.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, ready, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
 const AT = 2_000;

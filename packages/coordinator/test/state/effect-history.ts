@@ -13,9 +13,9 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import fc from "fast-check";
-import { isNews } from "../../src/rules/state/journal.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { EffectRecord, Member, TaskRecord } from "../../src/rules/state/records.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { EffectRecord, Member, TaskRecord } from "../../src/rules/state/records/records.ts";
+import { isNews } from "../../src/rules/state/store/journal.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 export interface EffectMove {

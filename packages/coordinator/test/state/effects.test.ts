@@ -2,8 +2,8 @@
 import { type EffectIntended, limits, type OnDoubt, seqOfOwn } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { journalFor } from "../../src/rules/state/journal.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import { journalFor } from "../../src/rules/state/store/journal.ts";
 import { effectMoves, playEffects, replays } from "./effect-history.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 

@@ -1,8 +1,8 @@
 /** An agent leaves the team while thousands of tasks rest. No command reads them all. */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { keys } from "../../src/rules/state/keys.ts";
-import { waitsForTicks } from "../../src/rules/state/meta-record.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
 import { AT, Counted, intend, placeOf } from "./counted-state.ts";
 import { manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { GroupedMap } from "../../src/rules/state/grouped-map.ts";
+import { GroupedMap } from "../../src/rules/state/store/grouped-map.ts";
 
 const key = fc.array(fc.constantFrom("a", "b", "1", ""), { minLength: 1, maxLength: 4 }).map((parts) => ["kind", ...parts].join("/"));
 

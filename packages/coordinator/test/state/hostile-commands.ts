@@ -4,7 +4,7 @@
  */
 import { type Assignment, type Command, ROUTING_DIM, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
-import { digestOf } from "../../src/rules/state/registry.ts";
+import { digestOf } from "../../src/rules/state/team/registry.ts";
 import { type MemoryState, manifest, registerWorker, sha256 } from "./memory-state.ts";
 
 const of = fc.constantFrom;

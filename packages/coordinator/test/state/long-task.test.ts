@@ -3,7 +3,7 @@ import { type Command, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandByType } from "../../../protocol/test/arbitraries.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { AT, begun, type Counted, cancel, ERROR, intend, placeOf, ROUNDS, remains, rounds, stepOf, withCall } from "./counted-state.ts";
 import { finished, openTask, pick } from "./memory-state.ts";
 

@@ -3,11 +3,11 @@
 import type { Facts } from "@triad/protocol";
 import { FEATURE_LEVEL, type FileView, type StepFinished } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { factsAt, factsOf } from "../../src/rules/state/facts.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import { personOf } from "../../src/rules/state/person.ts";
-import { viewOf } from "../../src/rules/state/pinned-view.ts";
-import { userOf } from "../../src/rules/state/user-memory.ts";
+import { personOf } from "../../src/rules/state/accounts/person.ts";
+import { factsAt, factsOf } from "../../src/rules/state/conversations/facts.ts";
+import { viewOf } from "../../src/rules/state/conversations/pinned-view.ts";
+import { userOf } from "../../src/rules/state/conversations/user-memory.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { AT, begun, type Counted, cancel, ERROR, intend, placeOf, ROUNDS, remains, rounds, stepOf, withCall } from "./counted-state.ts";
 import { finished, openTask, pick } from "./memory-state.ts";
 

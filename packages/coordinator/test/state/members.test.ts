@@ -2,7 +2,7 @@
 import { encodeCanonical } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { decodeConfChange, encodeConfChange } from "../../src/raft/conf-change-codec.ts";
-import { keys } from "../../src/rules/state/keys.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   changeOf,
   confStateIn,
@@ -11,7 +11,7 @@ import {
   type MemberMove,
   type MembersRecord,
   memberWrites,
-} from "../../src/rules/state/members.ts";
+} from "../../src/rules/state/records/members.ts";
 
 const member = (n: number) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://127.0.0.1:${7070 + n}` });
 const FIRST = firstMembers([member(2), member(1), member(3)]);

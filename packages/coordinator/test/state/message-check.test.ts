@@ -1,9 +1,9 @@
 /** The check of a message in a cluster with workers of two releases, and what it leaves in the state. */
 import { type Command, FEATURE_LEVEL, type RegisterWorker, roundText } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { TaskRecord } from "../../src/rules/state/records.ts";
-import { sidesFor } from "../../src/rules/state/version-choice.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { TaskRecord } from "../../src/rules/state/records/records.ts";
+import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
 import { fenceOf, finished, MemoryState, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 
 const checking: Command = { ...(registerWorker("new", "b1") as RegisterWorker), checksMessages: true };

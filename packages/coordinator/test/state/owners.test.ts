@@ -2,8 +2,8 @@
 import { type Command, limits, type OpenTask } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { conversationsOf } from "../../src/api/views/user-view.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import { ownsFile } from "../../src/rules/state/owners.ts";
+import { ownsFile } from "../../src/rules/state/accounts/owners.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import { ObservedState } from "../observer/observed-state.ts";
 import { finished, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 

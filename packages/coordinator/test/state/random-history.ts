@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import type { BodyRef, Command, Facts, FactsDelta, Json, Strategy, TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import type { StateEvent } from "../../src/rules/state/application.ts";
+import { shareOf } from "../../src/rules/state/accounts/shares.ts";
 import { applyCommand } from "../../src/rules/state/apply.ts";
-import { factsOf } from "../../src/rules/state/facts.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { ChunkRecord, ConversationRecord, PartialRecord, TaskRecord } from "../../src/rules/state/records.ts";
-import { shareOf } from "../../src/rules/state/shares.ts";
+import { factsOf } from "../../src/rules/state/conversations/facts.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { ChunkRecord, ConversationRecord, PartialRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
+import type { StateEvent } from "../../src/rules/state/store/application.ts";
 import { verifyChain } from "../../src/rules/transcript/transcript.ts";
 import { MemoryState, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 

@@ -12,8 +12,8 @@ import { unpack } from "../../../../test/released/store/lib/archive.ts";
 import { STATE_KEYS } from "../../src/log/disk/state-keys.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
 import { readLog } from "../../src/log/disk/wal-reader.ts";
-import { Checkpoints } from "../../src/rules/state/checkpoint.ts";
 import { StateMachine } from "../../src/rules/state/state-machine.ts";
+import { Checkpoints } from "../../src/rules/state/store/checkpoint.ts";
 
 const store = join(import.meta.dirname, "../../../../test/released/store");
 const archives = globSync("work-*.tar.zst", { cwd: store });

@@ -1,8 +1,8 @@
 /** A step whose branches ask people, sleep and call other agents at the same time. They all wait together, and each outcome lets the step continue. */
 import { type EffectIntended, limits } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { sleepsUntil } from "../../src/rules/state/conversation-order.ts";
-import { asked } from "../../src/rules/state/journal.ts";
+import { sleepsUntil } from "../../src/rules/state/conversations/conversation-order.ts";
+import { asked } from "../../src/rules/state/store/journal.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 function begun(): MemoryState {

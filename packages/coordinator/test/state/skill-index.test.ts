@@ -1,7 +1,7 @@
 /** Compares the skill index with checking every agent. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { SkillIndex } from "../../src/rules/state/skill-index.ts";
+import { SkillIndex } from "../../src/rules/state/store/skill-index.ts";
 
 const skill = fc.constantFrom("a", "b", "c", "d", "__proto__", "constructor");
 const capabilities = fc.array(fc.tuple(skill, fc.constantFrom(0.2, 0.5, 0.9))).map((entries) => Object.fromEntries(entries));

@@ -6,9 +6,9 @@ import { limits, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { partsOf } from "../../../agent-worker/src/authoring/manifest-parts.ts";
-import { keys } from "../../src/rules/state/keys.ts";
-import { digestOf } from "../../src/rules/state/registry.ts";
-import { anythingDue } from "../../src/rules/state/retention.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import { anythingDue } from "../../src/rules/state/retention/retention.ts";
+import { digestOf } from "../../src/rules/state/team/registry.ts";
 import { MemoryState, manifest, openTask, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 
 const [some] = manifest().agents;

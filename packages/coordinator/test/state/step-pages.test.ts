@@ -1,9 +1,9 @@
 /** Pages of steps, beside the single records of earlier feature levels. */
 import { expect, test } from "vitest";
-import { keys } from "../../src/rules/state/keys.ts";
-import type { StepRecord } from "../../src/rules/state/records.ts";
-import { addStep, removeSteps } from "../../src/rules/state/step-pages.ts";
-import { Transaction } from "../../src/rules/state/transaction.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import type { StepRecord } from "../../src/rules/state/records/records.ts";
+import { addStep, removeSteps } from "../../src/rules/state/records/step-pages.ts";
+import { Transaction } from "../../src/rules/state/store/transaction.ts";
 import { finished, MemoryState, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
 
 const STORED = { ref: "ref", bytes: 200_000, chunks: ["chunk"], head: "text" };

@@ -1,11 +1,11 @@
 /** What one version of a team declares does not act on the tasks and the data of another one. */
 import { type CommandResult, limits, type OpenTask, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
-import { personOf } from "../../src/rules/state/person.ts";
-import type { TaskRecord } from "../../src/rules/state/records.ts";
-import { digestOf } from "../../src/rules/state/registry.ts";
-import { userFactsAt } from "../../src/rules/state/user-facts.ts";
-import { userOf } from "../../src/rules/state/user-memory.ts";
+import { personOf } from "../../src/rules/state/accounts/person.ts";
+import { userFactsAt } from "../../src/rules/state/conversations/user-facts.ts";
+import { userOf } from "../../src/rules/state/conversations/user-memory.ts";
+import type { TaskRecord } from "../../src/rules/state/records/records.ts";
+import { digestOf } from "../../src/rules/state/team/registry.ts";
 import { finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
 
 const DAY_MS = 24 * 3_600_000;

@@ -3,9 +3,9 @@
 import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
-import type { Member, TaskRecord } from "../../src/rules/state/records.ts";
-import { digestOf } from "../../src/rules/state/registry.ts";
-import { sidesFor } from "../../src/rules/state/version-choice.ts";
+import type { Member, TaskRecord } from "../../src/rules/state/records/records.ts";
+import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
+import { digestOf } from "../../src/rules/state/team/registry.ts";
 import { fenceOf, finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
 
 let state: MemoryState;

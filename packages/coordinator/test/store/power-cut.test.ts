@@ -13,8 +13,8 @@ import { settleSyncs } from "../../src/log/disk/lmdb-sync-marks.ts";
 import { checkState } from "../../src/log/disk/state-check.ts";
 import { assertAnnounced, nextStateFolder, recoverStates, settleState, stateFolder } from "../../src/log/disk/state-folder.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
-import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../state/memory-state.ts";
 import {
   cutDuringSync,

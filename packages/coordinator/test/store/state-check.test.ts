@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { checkState, OpeningMark } from "../../src/log/disk/state-check.ts";
 import { StateStore } from "../../src/log/disk/state-store.ts";
-import { takeCheckpoint } from "../../src/rules/state/checkpoint.ts";
-import type { StateRecord } from "../../src/rules/state/records.ts";
+import type { StateRecord } from "../../src/rules/state/records/records.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../state/memory-state.ts";
 
 const RECORDS = 2_000;

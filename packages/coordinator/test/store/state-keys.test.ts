@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { open, type RootDatabase } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { endOfPrefix, STATE_KEYS } from "../../src/log/disk/state-keys.ts";
-import { compareKeys } from "../../src/rules/state/keys.ts";
+import { compareKeys } from "../../src/rules/state/records/keys.ts";
 
 let folder = "";
 beforeEach(() => {

@@ -2,8 +2,8 @@
  * The messages of an event. This is the one function that knows all stored forms, also those of earlier releases. The events themselves never change, because
  * they are a hash chain.
  */
-import type { FileView } from "../api-types.ts";
-import { jsonBeginning, parsedJson } from "../json-beginning.ts";
+import type { FileView } from "../api/api-types.ts";
+import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
 import { type ConversationMessage, type MessagePart, partsIn, type TriadPart } from "./message.ts";
 import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
 

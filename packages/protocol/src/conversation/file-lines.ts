@@ -1,7 +1,7 @@
 /** A file in a prompt is a line that names it. Its bytes are added only when a model is called, so prompts, their digests and the log stay small. */
-import type { FileView } from "../api-types.ts";
-import { isFile } from "../file.ts";
-import { parsedJson } from "../json-beginning.ts";
+import type { FileView } from "../api/api-types.ts";
+import { isFile } from "../tasks/file.ts";
+import { parsedJson } from "../text/json-beginning.ts";
 
 const TAG = "<triad-file>";
 const LINE = /(<triad-file>[^<]*<\/triad-file>)/;

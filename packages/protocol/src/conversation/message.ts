@@ -2,8 +2,8 @@
  * A conversation is a list of messages, and a message is a list of parts. This is a stored format, so it only grows. The parts of a model have the field names of
  * the AI SDK 7, but they don't follow later versions of it. A reader keeps the parts whose type it does not know, and passes over them.
  */
-import type { FileView } from "../api-types.ts";
-import type { Json } from "../json.ts";
+import type { FileView } from "../api/api-types.ts";
+import type { Json } from "../text/json.ts";
 
 interface FromProvider {
   /** By provider: signatures, ids of items, citations. Only the model that sent it gets it back. */

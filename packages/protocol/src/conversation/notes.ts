@@ -1,5 +1,5 @@
 /** Triad speaks to a model in notes, which have a tag. Nobody else may write that tag. */
-import type { Json } from "../json.ts";
+import type { Json } from "../text/json.ts";
 
 /** A message for a model, in the AI SDK's format. */
 export type PromptMessage =

@@ -2,7 +2,7 @@
  * The form in which feature level 3 stores a round, and its conversion from and to messages. A model's recorded answer and the rounds of `turn.generate` have the
  * same lists.
  */
-import type { Json } from "../json.ts";
+import type { Json } from "../text/json.ts";
 import {
   type CallPart,
   type ConversationMessage,

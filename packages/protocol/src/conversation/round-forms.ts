@@ -1,5 +1,5 @@
 /** The two forms in which a model gets the messages of a round: as its own, or as those of somebody else. A call is a call in both, because models imitate what they see. */
-import type { Json } from "../json.ts";
+import type { Json } from "../text/json.ts";
 import { withFileLines } from "./file-lines.ts";
 import { type CallPart, type ConversationMessage, type MessagePart, partsIn, type ResultPart, type ToolOutput } from "./message.ts";
 import { escaped, escapedJson, note, type PromptMessage, type PromptPart } from "./notes.ts";

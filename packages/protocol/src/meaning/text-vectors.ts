@@ -2,8 +2,9 @@
  * The built-in vector of a text. Its first values come from the word table and stand for the meaning. The others are hashed letters, which tell names
  * and numbers apart, and which decide in languages that the table lacks. A change here makes all stored lessons useless.
  */
-import { hash, normaliseText, quantiseScaled } from "../embedding.ts";
-import { MEANING_DIM } from "../triple.ts";
+
+import { MEANING_DIM } from "../team/triple.ts";
+import { hash, normaliseText, quantiseScaled } from "../text/embedding.ts";
 import { lengthOf, resize } from "./vectors.ts";
 import { WordTable } from "./word-table.ts";
 

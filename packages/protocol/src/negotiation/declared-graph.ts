@@ -2,7 +2,7 @@
  * The graph that an experiment declares instead of a team's own weights. Its edges may also be directed or signed, to show cases that the theory does
  * not cover. Apply calls this, so it uses only + − × ÷ and comparisons.
  */
-import type { NegotiationExperiment } from "../triple.ts";
+import type { NegotiationExperiment } from "../team/triple.ts";
 
 type Edges = NegotiationExperiment["edges"];
 

@@ -1,10 +1,11 @@
 /**
  * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average. ‖E‖ ≤ 1, up to float32 rounding.
  */
-import { canonicalFacts } from "../canonical-facts.ts";
-import { embedText } from "../embedding.ts";
-import type { FactsDelta } from "../json.ts";
-import { CONTEXT_DIM } from "../triple.ts";
+
+import { CONTEXT_DIM } from "../team/triple.ts";
+import { embedText } from "../text/embedding.ts";
+import type { FactsDelta } from "../text/json.ts";
+import { canonicalFacts } from "../wire/canonical-facts.ts";
 import { newVector } from "./new-vector.ts";
 
 /** The weight of a new step in the average. An agent's evidence covers about its last four steps. */

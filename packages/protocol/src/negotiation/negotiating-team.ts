@@ -2,10 +2,11 @@
  * What the negotiation makes of a list of steps, from feature level 2 on. Nothing of it is stored: whoever reads a context or an agreement replays the steps
  * here. docs/internals/theory.md has the definition.
  */
-import type { FactsDelta } from "../json.ts";
+
+import type { TranscriptEvent } from "../conversation/transcript.ts";
 import { TEAM_MEMBERS_MAX } from "../limits.ts";
-import type { TranscriptEvent } from "../transcript.ts";
-import { type AgentTrust, CONTEXT_DIM, type NegotiationTerms } from "../triple.ts";
+import { type AgentTrust, CONTEXT_DIM, type NegotiationTerms } from "../team/triple.ts";
+import type { FactsDelta } from "../text/json.ts";
 import { evidenceOf, foldEvidence } from "./evidence.ts";
 import { agreementOf, type Move, negotiate, type TeamMember } from "./negotiation.ts";
 

@@ -5,7 +5,7 @@
  * or is not finite is refused, because a cosine would hide the divergence.
  * N2: The order of members does not matter, except for the rounding of sums.
  */
-import type { NegotiationTerms } from "../triple.ts";
+import type { NegotiationTerms } from "../team/triple.ts";
 import { newVector } from "./new-vector.ts";
 import { soloSecantSquare } from "./secant.ts";
 import { trustWeights, uniformWeights } from "./team-weights.ts";

@@ -5,7 +5,7 @@
  * Invariants: weights are symmetric, ≥ 0 and zero on the diagonal, and no member's weights add up to more than 1. Therefore L̄ ≤ 2λ + β for every
  * team, and a step size within this bound fits every conversation of the team.
  */
-import type { NegotiationManifest } from "../triple.ts";
+import type { NegotiationManifest } from "../team/triple.ts";
 
 /** Row i, column j: the weight of member j for member i. */
 export type TeamWeights = readonly (readonly number[])[];

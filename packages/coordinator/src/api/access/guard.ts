@@ -8,8 +8,8 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { KEY_PREFIX, limits, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { OWNER, UNCHECKED } from "../../rules/state/audit.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { OWNER, UNCHECKED } from "../../rules/state/store/audit.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** What the operator allows callers with the right `chat`. */
 export interface ChatRules {

@@ -4,14 +4,14 @@
  * - W1: A task belongs to its `user`. Called tasks and scores are the inner work of a team, so nobody owns them.
  * - W2: The id of a person's conversation begins with that person's tag, as the id of a space's conversation ends with the space. So each person has names of
  *   their own, and nobody can take a name away from somebody else. A conversation without a tag belongs to its space.
- * - W3: A file belongs to each person who has uploaded it, or whose task has brought it into a conversation (rules/state/owners.ts).
+ * - W3: A file belongs to each person who has uploaded it, or whose task has brought it into a conversation (rules/state/accounts/owners.ts).
  * - W4: Memory belongs to its person. A request can't name another one (access-check.ts).
  */
 import { createHash } from "node:crypto";
 import { idIn, isId, nameIn, spaceOf, TriadError } from "@triad/protocol";
-import { ownsFile } from "../../rules/state/owners.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { ownsFile } from "../../rules/state/accounts/owners.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Caller } from "./guard.ts";
 
 type Person = Pick<Caller, "space" | "user">;

@@ -4,8 +4,8 @@
  */
 import type { TaskStatus } from "@triad/protocol";
 import type { HistoryReader } from "../../ports.ts";
-import { keys } from "../../rules/state/keys.ts";
-import type { DueRecord } from "../../rules/state/records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { DueRecord } from "../../rules/state/records/records.ts";
 import { nextIteration } from "../views/pace.ts";
 
 /** Read between two iterations of the event loop. */

@@ -1,8 +1,8 @@
-/** Deletes a conversation, and waits until its last record is gone (rules/state/forget.ts). */
+/** Deletes a conversation, and waits until its last record is gone (rules/state/retention/forget.ts). */
 import { type Command, errorFromBody, pause, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { refusalsAround } from "../../rules/state/forget.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { refusalsAround } from "../../rules/state/retention/forget.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "../views/pace.ts";
 
 /** The removal goes on with every command. Without any for this long, the cluster has lost its leader. */

@@ -1,7 +1,7 @@
 /** Asks a worker what a running step has streamed so far, before its task is stopped. */
 import { mintId, type NoteShown } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** A worker that is gone, or one of the previous release, does not answer. The task is then stopped without its text. */
 const ANSWER_MS = 1_000;

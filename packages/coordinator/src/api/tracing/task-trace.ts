@@ -19,8 +19,8 @@ import {
   TOOL_PREFIX,
 } from "@triad/protocol";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
-import { heardInput } from "../../rules/state/input-records.ts";
-import type { StepRecord, TaskRecord } from "../../rules/state/records.ts";
+import { heardInput } from "../../rules/state/records/input-records.ts";
+import type { StepRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
 import { Pace } from "../views/pace.ts";
 import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";

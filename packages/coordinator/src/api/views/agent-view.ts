@@ -1,6 +1,6 @@
 /** Converts agents and routing decisions from records of the state to answers of the API. Pure functions. */
 import type { AgentManifest, AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
-import type { AgentRecord, VersionFigures } from "../../rules/state/records.ts";
+import type { AgentRecord, VersionFigures } from "../../rules/state/records/records.ts";
 
 export function agentView(agent: AgentRecord, profile: Float32Array, workers: readonly string[], actors: number): AgentView {
   let square = 0;

@@ -1,8 +1,8 @@
 /** Views of tasks that agents called, and of when an idle task continues. */
 import { type AwayView, type CalledView, isSleep } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
 
 export function calledView(state: StateReader, { call }: EffectRecord): { readonly call?: CalledView } {

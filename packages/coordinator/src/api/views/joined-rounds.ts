@@ -1,7 +1,7 @@
 /** Joins the rounds of an agent's model, so that a view of thousands of them stays small. Pure. */
 import type { JoinedView } from "@triad/protocol";
-import type { StepRecord } from "../../rules/state/records.ts";
-import { added } from "../../rules/state/usage.ts";
+import type { StepRecord } from "../../rules/state/records/records.ts";
+import { added } from "../../rules/state/store/usage.ts";
 
 export type Joined<Step extends StepRecord> = Step & { readonly joined?: JoinedView };
 

@@ -1,6 +1,6 @@
 /** Returns the agent of a task's open step, or else of its last step. */
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** The event of the last step is among this many latest events of the task. */
 const EVENTS_LOOKED_AT = 4;

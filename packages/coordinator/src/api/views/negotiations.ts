@@ -4,9 +4,9 @@
  */
 import { BoundedMap, CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
 import { evidenceOf, NegotiatingTeam } from "@triad/protocol/negotiation";
-import { eventText } from "../../rules/state/bodies.ts";
-import type { AgentRecord, StepRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { AgentRecord, StepRecord } from "../../rules/state/records/records.ts";
+import { eventText } from "../../rules/state/store/bodies.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "./pace.ts";
 
 export type AgreedStep = StepRecord & { readonly agreement: number };

@@ -2,7 +2,7 @@
 import type { OpenStepView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import type { Member, TaskRecord } from "../../rules/state/records.ts";
+import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { type ReadBody, stepWork } from "./step-work.ts";
 import { goesOnView, inputOf, waitingOf } from "./task-summary.ts";
 

@@ -3,8 +3,8 @@
  * that follows the task reads each round once.
  */
 import { type Body, BoundedMap } from "@triad/protocol";
-import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { goesOnIn, type Joined, join } from "./joined-rounds.ts";
 import type { Pace } from "./pace.ts";
 

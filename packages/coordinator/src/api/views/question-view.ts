@@ -2,7 +2,7 @@
 import { type AskedView, bodyHead, type EffectOutcome, isSleep, type Json } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import type { TaskEventRecord } from "../../rules/state/records.ts";
+import type { TaskEventRecord } from "../../rules/state/records/records.ts";
 import { shownValue } from "./shown-value.ts";
 
 /** An answer is cut to this many UTF-16 units, as much as fits a line. The step's own view has the whole answer. */

@@ -13,9 +13,9 @@ import {
   type Selection,
   type StoredBody,
 } from "@triad/protocol";
-import type { EffectRecord } from "../../rules/state/records.ts";
-import { sentText } from "../../rules/state/sent-texts.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { EffectRecord } from "../../rules/state/records/records.ts";
+import { sentText } from "../../rules/state/store/sent-texts.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "./pace.ts";
 
 /** Undefined if the effect has recorded no request. @throws what `readBody` throws */

@@ -1,7 +1,7 @@
 /** Converts a schedule's record to the answer of the API. */
 import { labelsOf, type ScheduleView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { ScheduleRecord } from "../../rules/state/records.ts";
+import type { ScheduleRecord } from "../../rules/state/records/records.ts";
 
 export function scheduleView({
   id,

@@ -9,7 +9,7 @@ import {
   type VersionScoreView,
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export type OutcomeView = Pick<TaskView, "scores" | "ratings" | "variants">;
 

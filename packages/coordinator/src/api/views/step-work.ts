@@ -17,8 +17,8 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import { journalsOf } from "../../rules/state/check-state.ts";
-import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records.ts";
+import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import { journalsOf } from "../../rules/state/store/check-state.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
 import { requestView } from "./request-view.ts";

@@ -1,8 +1,8 @@
 /** Converts a task's events to the form of its event stream. */
 import type { Json, TaskEventName } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { TaskEventRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskEventRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Only committed events have an `id`. Clients send it back as Last-Event-ID. `started` and `delta` are live and have none. */
 export interface TaskStreamEvent {

@@ -1,7 +1,7 @@
 /** Builds the one-line view of a task for lists and live updates. */
 import type { TaskRow } from "@triad/protocol";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
 import { inputOf, taskSummary, waitingOf } from "./task-summary.ts";
 

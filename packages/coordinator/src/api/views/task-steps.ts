@@ -1,7 +1,7 @@
 /** Reads the steps of a task's view, with its rounds joined. Those of long loops are kept, so a task that is read again costs only its new steps. */
 import { BoundedMap } from "@triad/protocol";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type Joined, joinRounds } from "./joined-rounds.ts";
 import type { AgreedStep, Negotiations } from "./negotiations.ts";
 import { stepsOf } from "./task-view.ts";

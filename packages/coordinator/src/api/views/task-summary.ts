@@ -13,10 +13,10 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import { waitingView } from "../../leader/questions/waiting-view.ts";
-import { sleepsUntil } from "../../rules/state/conversation-order.ts";
-import { questions } from "../../rules/state/journal.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { sleepsUntil } from "../../rules/state/conversations/conversation-order.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { questions } from "../../rules/state/store/journal.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {

@@ -2,9 +2,9 @@
 import type { UsageReport, UsageRow } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import { keys } from "../../rules/state/keys.ts";
-import type { UsageCountRecord, UsageRecord } from "../../rules/state/report-records.ts";
-import { DAY_MS, NO_SUMS, summed } from "../../rules/state/usage-sums.ts";
+import { DAY_MS, NO_SUMS, summed } from "../../rules/state/accounts/usage-sums.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { UsageCountRecord, UsageRecord } from "../../rules/state/records/report-records.ts";
 import type { UsageQuery } from "../reads/api.ts";
 import { nextIteration } from "./pace.ts";
 

@@ -3,9 +3,9 @@
 import type { VersionView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
-import type { RolloutRecord, VersionFigures } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
-import { versionOf } from "../../rules/state/version-choice.ts";
+import type { RolloutRecord, VersionFigures } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { versionOf } from "../../rules/state/store/version-choice.ts";
 import { figuresView } from "./agent-view.ts";
 import { Pace } from "./pace.ts";
 import { versionScoreViews } from "./score-view.ts";

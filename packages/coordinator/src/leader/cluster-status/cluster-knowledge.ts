@@ -7,7 +7,7 @@ import type { ClusterView, CoordinatorStatus, CoordinatorView, HealthView, Heart
 import { isDiskFull } from "@triad/protocol/words";
 import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 

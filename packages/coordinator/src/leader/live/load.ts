@@ -1,7 +1,7 @@
 /** The load that the router sees: assignments in the state, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
 import { type Assignment, spaceOf } from "@triad/protocol";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
 import { NOBODY, partyOf } from "./turns.ts";

@@ -6,7 +6,7 @@
  */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 
 /** N1 */
 const BEHIND_MS = 250;

@@ -1,6 +1,6 @@
 /** Lists all unfinished tasks but scores by space, with little of each. There may be millions, because most may only wait. */
 import { spaceOf } from "@triad/protocol";
-import type { ListedQuestion, Rest } from "../../rules/state/rest-records.ts";
+import type { ListedQuestion, Rest } from "../../rules/state/records/rest-records.ts";
 
 export interface OpenTask {
   readonly id: string;

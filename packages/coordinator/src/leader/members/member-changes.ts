@@ -26,7 +26,7 @@ import type { ProposeOutcome, RaftDriver } from "../../log/driver/raft-driver.ts
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
-import { changeOf, type MemberMove, type MembersRecord } from "../../rules/state/members.ts";
+import { changeOf, type MemberMove, type MembersRecord } from "../../rules/state/records/members.ts";
 import { ProposalError } from "../proposal-queue.ts";
 import type { Replica } from "../replica.ts";
 

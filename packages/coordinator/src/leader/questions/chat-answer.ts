@@ -1,10 +1,10 @@
 /** Finds the question that a new message of a conversation answers, if an agent asked to be answered in the chat. */
 
 import { type ChatAnswer, type OpenTask, TriadError } from "@triad/protocol";
-import { asked, type Place } from "../../rules/state/journal.ts";
-import { keys } from "../../rules/state/keys.ts";
-import type { ConversationTaskRecord, EffectRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { ConversationTaskRecord, EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import { asked, type Place } from "../../rules/state/store/journal.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { spokenValue } from "./answer-check.ts";
 
 /** Only the latest tasks of the conversation are searched. */

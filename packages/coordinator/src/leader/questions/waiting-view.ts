@@ -1,7 +1,7 @@
 /** Builds the view of what a task waits for a person to decide. */
 import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { EffectRecord, Member } from "../../rules/state/records.ts";
+import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
 
 /** Differs for each time that a step asks at the same place: after a failed attempt, or after a call that was repeated and is in doubt again. */
 export const questionId = ({ startedAt = 0, round }: EffectRecord): string => `${startedAt}-${round}`;

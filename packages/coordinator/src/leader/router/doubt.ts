@@ -4,8 +4,8 @@
  */
 import { type DispatchBody, ROUTING_AGENT, type RouteReason, type RoutingDecision } from "@triad/protocol";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
-import { routingOf } from "../../rules/state/lessons.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { routingOf } from "../../rules/state/learning/lessons.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Undefined if the router's own choice stands. */
 export function inDoubt(

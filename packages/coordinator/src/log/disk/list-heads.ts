@@ -2,8 +2,8 @@
  * Keeps the beginning of long lists, such as the records that are due for removal. Once tasks expire as fast as they come, most commands ask for it. Reading it
  * each time would pass over all removals that are not on disk yet.
  */
-import { compareKeys } from "../../rules/state/keys.ts";
-import type { StateRecord } from "../../rules/state/records.ts";
+import { compareKeys } from "../../rules/state/records/keys.ts";
+import type { StateRecord } from "../../rules/state/records/records.ts";
 
 /** Records that are read beyond those asked for. */
 const AHEAD = 128;

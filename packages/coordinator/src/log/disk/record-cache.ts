@@ -1,6 +1,6 @@
 /** Caches decoded records, limited by their stored size. The oldest records are removed first. */
 import { BoundedMap } from "@triad/protocol";
-import type { StateRecord } from "../../rules/state/records.ts";
+import type { StateRecord } from "../../rules/state/records/records.ts";
 
 /** A decoded record takes a few times its stored size in the heap. With this limit, the cache takes some tens of megabytes. */
 const BYTES_MAX: number = 24 * 1024 * 1024;

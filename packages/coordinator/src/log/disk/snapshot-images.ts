@@ -12,7 +12,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import type { Clock } from "../../ports.ts";
 import type { ConfState, Snapshot } from "../../raft/types.ts";
-import type { Checkpoint } from "../../rules/state/checkpoint.ts";
+import type { Checkpoint } from "../../rules/state/store/checkpoint.ts";
 import type { SnapshotImage, SnapshotImages } from "../snapshot/ports.ts";
 
 const FOLDER = "snapshot.out";

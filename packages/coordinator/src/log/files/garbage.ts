@@ -1,15 +1,15 @@
 /**
- * Removes the objects that no file needs any more (rules/state/files.ts).
+ * Removes the objects that no file needs any more (rules/state/conversations/files.ts).
  *
  * - G1: Every coordinator with a store removes garbage. Names are random, so two that remove the same object do no harm.
  * - G2: Each object is removed by itself. One that fails or hangs holds up no other, and is tried again later.
  */
 import { type Command, limits, messageOf, TriadError } from "@triad/protocol";
-import { withBranches } from "../../rules/state/chat-store.ts";
-import type { GarbageRecord, UploadRecord } from "../../rules/state/file-records.ts";
-import { fileOf } from "../../rules/state/files.ts";
-import { keys } from "../../rules/state/keys.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { withBranches } from "../../rules/state/conversations/chat-store.ts";
+import { fileOf } from "../../rules/state/conversations/files.ts";
+import type { GarbageRecord, UploadRecord } from "../../rules/state/records/file-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ObjectStore } from "./object-store.ts";
 
 export interface StorePorts {

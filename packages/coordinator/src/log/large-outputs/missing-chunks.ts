@@ -5,7 +5,7 @@
  */
 
 import type { HistoryReader } from "../../ports.ts";
-import { keys } from "../../rules/state/keys.ts";
+import { keys } from "../../rules/state/records/keys.ts";
 import type { ChunkFiles } from "./ports.ts";
 
 export interface MissingChunksPorts {

@@ -4,7 +4,7 @@ import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
-import { isUnchecked } from "../../rules/state/check-state.ts";
+import { isUnchecked } from "../../rules/state/store/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { observed } from "../chats/history.ts";

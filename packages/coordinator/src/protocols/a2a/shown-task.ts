@@ -7,8 +7,8 @@
 import type { AnyPart, FileView, TaskStatus } from "@triad/protocol";
 import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { questionText } from "../parts/questions.ts";
 import { partsOf } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";

@@ -8,7 +8,7 @@ import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
 import { conversationOf, reaches } from "../../api/access/owners.ts";
 import { taskFilter } from "../../api/http/shapes/task-filter.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { openQuestions } from "../parts/questions.ts";
 import { readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";

@@ -1,8 +1,8 @@
 /** Finds what a conversation was before the messages that follow a task. That may be far back, so it is not left to the log. */
 import type { ChatPlace } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export async function branchPoint(state: StateReader, { id, conversation, place }: TaskRecord): Promise<NonNullable<ChatPlace["after"]>> {
   const pace = new Pace();

@@ -1,8 +1,8 @@
 /** Keeps a user's message as the page has sent it. The task has its text and its files, so the form has only the lengths and the ids. */
 import { FILE_URL_PREFIX, limits, nameIn, TriadError, utf8Length } from "@triad/protocol";
 import type { UIMessage } from "ai";
-import { chatMessageOf } from "../../rules/state/chat-store.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Said } from "../chats/chat-request.ts";
 
 interface FormPart {

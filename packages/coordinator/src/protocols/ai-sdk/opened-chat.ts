@@ -2,11 +2,11 @@
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../api/views/pace.ts";
-import type { ChatRecord } from "../../rules/state/chat-records.ts";
-import { chatMessageOf } from "../../rules/state/chat-store.ts";
-import { waitsForPeople } from "../../rules/state/conversation-order.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import { NO_USAGE } from "../../rules/state/usage.ts";
+import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
+import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { noticeParts } from "../chats/chat-parts.ts";
 import { partsSoFar } from "../parts/task-parts.ts";

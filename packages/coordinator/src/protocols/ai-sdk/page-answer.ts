@@ -1,6 +1,6 @@
 /** What a page's `addToolOutput` means for the question that it answers. */
 import { type Json, TriadError } from "@triad/protocol";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Question } from "../parts/questions.ts";
 import type { GivenAnswer } from "./ui-messages.ts";
 

@@ -1,10 +1,10 @@
-/** Finds a stored chat by its id and its person, and the messages in its tree (rules/state/chats.ts). */
+/** Finds a stored chat by its id and its person, and the messages in its tree (rules/state/conversations/chats.ts). */
 import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
-import type { ChatRecord } from "../../rules/state/chat-records.ts";
-import { chatAt, chatMessageOf, chatOfTask, taskAt } from "../../rules/state/chat-store.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import { chatAt, chatMessageOf, chatOfTask, taskAt } from "../../rules/state/conversations/chat-store.ts";
+import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "../chats/chat-request.ts";
 import { earlierMessages, userMessageId } from "./message-form.ts";

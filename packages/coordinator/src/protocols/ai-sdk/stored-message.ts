@@ -9,8 +9,8 @@
  */
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
-import { chatMessageOf } from "../../rules/state/chat-store.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { type AskedBefore, questionsOf } from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";

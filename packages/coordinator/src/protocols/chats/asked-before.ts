@@ -1,8 +1,8 @@
 /** Compares what a chat shows as an agent's last message with what a task has asked and answered. */
 import { bodyHead, TriadError } from "@triad/protocol";
 import { spokenValue } from "../../leader/questions/answer-check.ts";
-import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type Question, questionOf } from "../parts/questions.ts";
 import type { Said } from "./chat-request.ts";
 

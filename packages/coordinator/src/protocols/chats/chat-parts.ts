@@ -1,6 +1,6 @@
 /** The parts of a task as one request of a chat gets them. */
 import type { AnyPart } from "@triad/protocol";
-import { NO_USAGE } from "../../rules/state/usage.ts";
+import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import { type PartPorts, partsOf } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";

@@ -3,7 +3,7 @@
  *
  * - C1: A chat continues a conversation only if its earlier task is known (earlier-task.ts), and is the newest of that conversation. Otherwise the history
  *   becomes part of a new conversation. That costs facts, but keeps out other people's chats, and what a person has taken back.
- * - C2: A repeated request gets the same task, at every coordinator (rules/state/requests.ts).
+ * - C2: A repeated request gets the same task, at every coordinator (rules/state/conversations/requests.ts).
  * - C3: No message is dropped. One that can't be the answer to a question any more opens a task, and agents are told system messages that have changed.
  * - C4: A message steers the task before it, if an agent with instructions still works on that one (unfinished-task.ts).
  * - C5: In a chat with an id, the same message after the same history asks for another answer. That never repeats a tool without a word (regenerated.ts).
@@ -11,7 +11,7 @@
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { answersTo } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";

@@ -7,8 +7,8 @@
  *   are over.
  */
 import { reaches } from "../../api/access/owners.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
 import { type ChatDigests, type ChatNames, type ChatRequest, isPersonal, namesOf, type Said } from "./chat-request.ts";
 import { wasTold } from "./history.ts";

@@ -1,8 +1,8 @@
 /** What a conversation knows of its chat, and what a new task is told of it. */
 import { type EarlierMessage, limits, type Observation, utf8Length } from "@triad/protocol";
-import { isUnheard } from "../../rules/state/check-state.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { isUnheard } from "../../rules/state/store/check-state.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 

@@ -2,7 +2,7 @@
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "./chat-request.ts";
 

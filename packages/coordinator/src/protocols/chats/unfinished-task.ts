@@ -8,8 +8,8 @@
  * - F3: If the task has completed, the chat must show a beginning of its text. Any other text is an edit, which takes the answer back.
  */
 import { lastAgent } from "../../api/views/last-agent.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type PartPorts, partsOf } from "../parts/task-parts.ts";
 import { type ChatDigests, type ChatRequest, namesOf } from "./chat-request.ts";
 import { tasksOf } from "./earlier-task.ts";

@@ -6,7 +6,7 @@ import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { quoted } from "../../api/http/problems.ts";
 import { endingOf } from "../../api/views/task-summary.ts";
-import type { TaskRecord } from "../../rules/state/records.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
 import { openQuestions, type Question } from "../parts/questions.ts";

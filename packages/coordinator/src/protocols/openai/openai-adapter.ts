@@ -5,7 +5,7 @@ import { type AnyPart, type FileView, isId, TriadError } from "@triad/protocol";
 import { mayAsk } from "../../api/access/chat-rules.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
-import { ableAgents } from "../../rules/state/candidates.ts";
+import { ableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { chatParts } from "../chats/chat-parts.ts";
 import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";

@@ -1,6 +1,6 @@
 /** What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and questions as text. */
 import type { AnyPart, QuestionPart, SourcePart, TaskEnds, Usage, WaitsPart } from "@triad/protocol";
-import { added, NO_USAGE } from "../../rules/state/usage.ts";
+import { added, NO_USAGE } from "../../rules/state/store/usage.ts";
 import { TaskFailed } from "./errors.ts";
 
 export type AnswerEnd = (WaitsPart & { readonly questions: readonly QuestionPart[] }) | TaskEnds;

@@ -1,6 +1,6 @@
 /** Finds the questions of the agents that a step has called. Each event of the task is read once, however many steps it has. */
-import type { TaskEventRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export class CalledQuestions {
   private readonly state: Pick<StateReader, "taskEvent">;

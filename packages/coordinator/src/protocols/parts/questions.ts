@@ -1,9 +1,9 @@
 /** The questions of a task, and of the tasks that it has called. */
 import { kindOf, type QuestionPart } from "@triad/protocol";
 import { questionId, schemaOf } from "../../leader/questions/waiting-view.ts";
-import { questions } from "../../rules/state/journal.ts";
-import type { EffectRecord, TaskRecord } from "../../rules/state/records.ts";
-import type { StateReader } from "../../rules/state/state-reader.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import { questions } from "../../rules/state/store/journal.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Who asks. */
 export interface Asker {

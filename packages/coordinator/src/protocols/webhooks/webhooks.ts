@@ -1,5 +1,5 @@
 /**
- * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outboxes are in the log (rules/state/outbox.ts), so no
+ * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outboxes are in the log (rules/state/store/outbox.ts), so no
  * message is lost, and each is repeated until it is accepted. Each space has its own queue for each address, so one that fails holds up no other.
  */
 import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
@@ -10,8 +10,8 @@ import type { Commands } from "../../api/requests/commands.ts";
 import type { Replica } from "../../leader/replica.ts";
 import { schedulePass } from "../../passes.ts";
 import type { Clock, HistoryReader, Sha256 } from "../../ports.ts";
-import { keys } from "../../rules/state/keys.ts";
-import { OWN_ADDRESS } from "../../rules/state/outbox-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import { OWN_ADDRESS } from "../../rules/state/records/outbox-records.ts";
 import { AddressQueue } from "./address-queue.ts";
 import { type NoticeReads, noticeOf } from "./notice.ts";
 import { keyOf, signedHeaders } from "./signature.ts";

@@ -1,5 +1,5 @@
 /** What the router needs to know about texts. */
-import type { StateReader } from "../state/state-reader.ts";
+import type { StateReader } from "../state/store/state-reader.ts";
 
 export interface RoutedText {
   readonly input: string;

@@ -1,12 +1,12 @@
 /** What changes in the records when a cluster reaches level 3. Level 2 has at most 65,536 open tasks. */
 import { spaceOf } from "@triad/protocol";
-import { keys } from "./keys.ts";
-import type { TaskRecord } from "./records.ts";
-import { settleRest } from "./resting.ts";
-import { addToShare } from "./shares.ts";
-import { chargeSpace } from "./spaces.ts";
-import type { Transaction } from "./transaction.ts";
-import { paidInStep } from "./usage.ts";
+import { addToShare } from "./accounts/shares.ts";
+import { chargeSpace } from "./accounts/spaces.ts";
+import { keys } from "./records/keys.ts";
+import type { TaskRecord } from "./records/records.ts";
+import type { Transaction } from "./store/transaction.ts";
+import { paidInStep } from "./store/usage.ts";
+import { settleRest } from "./tasks/resting.ts";
 
 export function raiseToLevel3(tx: Transaction): void {
   const { at } = tx.meta();

@@ -3,11 +3,11 @@
  * change. Those of released levels are frozen in `released/`.
  */
 import type { Command, CommandResult } from "@triad/protocol";
-import type { Sha256, StateEvent } from "./application.ts";
 import { type Applied, applyCommand, applyEntry } from "./apply.ts";
-import { isCheckpointDue, type SinceCheckpoint } from "./checkpoint.ts";
-import type { StateSource } from "./state-reader.ts";
-import { Transaction } from "./transaction.ts";
+import type { Sha256, StateEvent } from "./store/application.ts";
+import { isCheckpointDue, type SinceCheckpoint } from "./store/checkpoint.ts";
+import type { StateSource } from "./store/state-reader.ts";
+import { Transaction } from "./store/transaction.ts";
 
 /** The result of a rehearsed command, and the state after it. */
 export interface Rehearsal {

@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { type FileKeeper, fileTooLarge } from "../../../log/files/file-keeper.ts";
-import type { FileRecord } from "../../../rules/state/file-records.ts";
+import type { FileRecord } from "../../../rules/state/records/file-records.ts";
 import type { ReadApi } from "../../reads/reads.ts";
 import { spaceFor } from "../access-check.ts";
 import { errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";

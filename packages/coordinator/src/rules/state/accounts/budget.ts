@@ -1,0 +1,60 @@
+/**
+ * One budget holds for a task and for all that it calls, at any depth.
+ *
+ * - B1: A call of a model counts when its answer is recorded, for its task and for all callers. Nothing is ever taken back, so no retry or undo counts it twice.
+ * - B2: A task may spend the least that it or any of its callers has left. Steps that run at the same time don't see each other, so each new effect is told whether
+ *   the budget is spent. Then only the calls that have begun can exceed it.
+ */
+
+import { keys } from "../records/keys.ts";
+import type { Budget, SpentRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { withCallers } from "../store/callers.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { paidInStep } from "../store/usage.ts";
+
+/** Follows B1. Call this before the cost is written anywhere else. A called task has a budget if its caller has one. */
+export function chargeBudgets({ tx }: Application, id: string, usd: number): void {
+  const task = usd === 0 ? undefined : tx.task(id);
+  if (task?.budget === undefined) return;
+  // Callers come first, because the sum of one from level 3 is made from those of its calls.
+  for (const one of withCallers(tx, task).toReversed())
+    if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: spentBy(tx, one) + usd });
+}
+
+/** Of the task's budget and those of its callers, the one with the least left. Undefined if there is none. */
+export function tightestBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
+  let tightest: Budget | undefined;
+  for (const one of task.budget === undefined ? [] : withCallers(tx, task)) {
+    const budget = one.budget && { limitUsd: one.budget.limitUsd, spentUsd: spentBy(tx, one) };
+    if (budget !== undefined && (tightest === undefined || leftOf(budget) <= leftOf(tightest))) tightest = budget;
+  }
+  return tightest;
+}
+
+export const leftOf = ({ limitUsd, spentUsd }: Budget): number => limitUsd - spentUsd;
+
+/** The task's budget if nothing is left of it. A budget of 0 forbids spending, but not the hand-offs of a team that has spent nothing. */
+export function exhaustedBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
+  const budget = tightestBudget(tx, task);
+  return budget !== undefined && budget.spentUsd > 0 && leftOf(budget) <= 0 ? budget : undefined;
+}
+
+function spentBy(tx: StateReader, task: TaskRecord): number {
+  return (tx.get(keys.spent(task.id)) as SpentRecord | undefined)?.usd ?? spentAtLevel3(tx, task);
+}
+
+/** Level 3 has counted committed steps and ended calls. The rest is in the open step, and in the tasks that this still awaits. */
+function spentAtLevel3(tx: StateReader, task: TaskRecord): number {
+  const step = task.undoing === undefined ? task.step : task.undoing.step;
+  let usd = task.budget?.spentUsd ?? 0;
+  if (step === null) return usd;
+  for (const { member } of step.members) {
+    if ((tx.journal(task.id, step.n, member)?.calls ?? 0) === 0) continue;
+    for (const { call, outcome } of tx.effects(task.id, step.n, member)) {
+      const called = call === undefined || outcome !== null ? undefined : tx.task(call);
+      if (called !== undefined) usd += spentBy(tx, called) - (called.parent?.paid?.costUsd ?? 0);
+    }
+  }
+  return usd + (paidInStep(tx, task.id, step)?.costUsd ?? 0);
+}

@@ -1,0 +1,41 @@
+/** What the open tasks of each space take of the cluster's memory, and whether there is room for another one. */
+import { type CommandResult, hasShare, limits, spaceOf } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { ShareRecord } from "../records/rest-records.ts";
+import { refused } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import type { Transaction } from "../store/transaction.ts";
+
+const NOTHING: ShareRecord = { open: 0, resting: 0, bytes: 0, forPeople: 0, scorings: 0 };
+
+export function shareOf(tx: Pick<StateReader, "get">, space: string): ShareRecord {
+  return (tx.get(keys.share(space)) as ShareRecord | undefined) ?? NOTHING;
+}
+
+export function addToShare(
+  tx: Transaction,
+  space: string,
+  { open = 0, resting = 0, bytes = 0, forPeople = 0, scorings = 0 }: Partial<ShareRecord>,
+): void {
+  const before = shareOf(tx, space);
+  const share: ShareRecord = {
+    open: before.open + open,
+    resting: before.resting + resting,
+    bytes: before.bytes + bytes,
+    forPeople: before.forPeople + forPeople,
+    scorings: before.scorings + scorings,
+  };
+  if (share.open === 0 && share.resting === 0 && share.scorings === 0) tx.remove(keys.share(space));
+  else tx.put(keys.share(space), share);
+}
+
+/** Returns why the cluster has no room for this task, or undefined. @param bytes of its input */
+export function overloadOf(tx: StateReader, task: string, bytes: number): CommandResult | undefined {
+  const own = shareOf(tx, spaceOf(task));
+  const { running, resting = 0, openBytes } = tx.meta();
+  const fits =
+    hasShare(own.open - own.resting, running - resting, limits.OPEN_TASKS_MAX) &&
+    hasShare(own.bytes + bytes - 1, openBytes + bytes - 1, limits.OPEN_TASK_BYTES_MAX) &&
+    hasShare(own.resting, resting, limits.RESTING_TASKS_MAX);
+  return fits ? undefined : refused("TRIAD_OVERLOADED", `${own.open} tasks are open, and ${own.resting} of them only wait`);
+}

@@ -1,0 +1,106 @@
+/**
+ * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that they call belong to them.
+ *
+ * Each call of a model counts when it ends, and no step begins once the month's money is spent. So only the steps that run can exceed the limit.
+ */
+import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
+import type { SpaceRecord } from "../records/access-records.ts";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { shareOf } from "./shares.ts";
+
+const MINUTE_MS = 60_000;
+
+const NEW: SpaceRecord = { limits: {}, tasks: 0, minute: { from: 0, tasks: 0 }, month: { from: 0, usd: 0 } };
+
+/** The space as it is at this log time: a new minute and a new month begin with nothing. */
+export function spaceAt(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
+  const { minute, month, ...rest } = tx.space(space) ?? NEW;
+  const minuteFrom = at - (at % MINUTE_MS);
+  const monthFrom = monthOf(at);
+  return {
+    ...rest,
+    minute: minute.from === minuteFrom ? minute : { from: minuteFrom, tasks: 0 },
+    month: month.from === monthFrom ? month : { from: monthFrom, usd: 0 },
+  };
+}
+
+/** Returns which limit forbids another task in this space, or undefined. */
+export function spaceRefusal(tx: StateReader, id: string, at: number): CommandResult | undefined {
+  const space = spaceOf(id);
+  if (space === "") return undefined;
+  const { limits, tasks, minute, month } = spaceAt(tx, space, at);
+  const stop = (message: string, details: object): CommandResult => refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
+  if (limits.tasks !== undefined && tasks >= limits.tasks)
+    return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
+  if (limits.activeTasks !== undefined && tasks - shareOf(tx, space).forPeople >= limits.activeTasks)
+    return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, { activeTasks: limits.activeTasks });
+  if (limits.tasksPerMinute !== undefined && minute.tasks >= limits.tasksPerMinute) {
+    const retryAt = minute.from + MINUTE_MS;
+    return stop(`may open ${limits.tasksPerMinute} tasks a minute`, { tasksPerMinute: limits.tasksPerMinute, retryAt });
+  }
+  if (limits.usdPerMonth !== undefined && isSpent(month.usd, limits.usdPerMonth)) {
+    return stop(`has spent its ${limits.usdPerMonth} dollars of this month`, {
+      usdPerMonth: limits.usdPerMonth,
+      retryAt: monthOf(month.from + 31 * DAY_MS),
+    });
+  }
+  return undefined;
+}
+
+/** Counts a task that is opened (1), opened again (1) or ended (−1). */
+export function countInSpace(app: Application, task: TaskRecord, change: 1 | -1): void {
+  const space = spaceOf(task.id);
+  if (space === "" || task.parent !== undefined) return;
+  const before = spaceAt(app.tx, space, app.at);
+  const { tasks, minute } = before;
+  app.tx.put(keys.space(space), {
+    ...before,
+    tasks: tasks + change,
+    minute: change === 1 ? { ...minute, tasks: minute.tasks + 1 } : minute,
+  });
+}
+
+export function chargeSpace({ tx, at }: Pick<Application, "tx" | "at">, space: string, usd: number): void {
+  if (space === "" || usd === 0) return;
+  const before = spaceAt(tx, space, at);
+  tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
+}
+
+/** Whether the task's next step waits, because its space has spent the money of this month. Undoing and scores must not wait for that. */
+export function waitsForMoney(tx: StateReader, { id, undoing, scores }: TaskRecord, at: number): boolean {
+  const space = spaceOf(id);
+  const most = space === "" || (undoing ?? scores) !== undefined ? undefined : tx.space(space)?.limits.usdPerMonth;
+  return most !== undefined && isSpent(spaceAt(tx, space, at).month.usd, most);
+}
+
+/** Ten calls of 0.10 dollars add up to a little less than 1. */
+const isSpent = (usd: number, most: number): boolean => usd >= most * (1 - 1e-12);
+
+export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {
+  app.tx.put(keys.space(space), { ...spaceAt(app.tx, space, app.at), limits });
+  app.emit({ kind: "limits" });
+  return ok;
+}
+
+const DAY_MS = 86_400_000;
+/** The cycle of the Gregorian calendar, and the days from 1 January 1970 to the beginning of one. */
+const ERA_DAYS = 146_097;
+const MARCH_2000 = 11_017;
+
+/** The beginning of the calendar month (UTC) that contains this time. */
+export function monthOf(at: number): number {
+  const days = Math.floor(at / DAY_MS);
+  return (days + 1 - dayOfMonth(days - MARCH_2000)) * DAY_MS;
+}
+
+/** Years begin in March here, so that a leap day is the last day of its year. */
+function dayOfMonth(days: number): number {
+  const day = days - Math.floor(days / ERA_DAYS) * ERA_DAYS;
+  const year = Math.floor((day - Math.floor(day / 1_460) + Math.floor(day / 36_524) - Math.floor(day / (ERA_DAYS - 1))) / 365);
+  const dayOfYear = day - (365 * year + Math.floor(year / 4) - Math.floor(year / 100));
+  const month = Math.floor((5 * dayOfYear + 2) / 153);
+  return dayOfYear - Math.floor((153 * month + 2) / 5) + 1;
+}

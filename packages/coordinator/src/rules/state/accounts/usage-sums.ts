@@ -1,0 +1,102 @@
+/**
+ * Sums steps, errors and costs by day, space, agent and model. The sums outlive the tasks. A model call counts when its result is recorded, so those of
+ * failed and cancelled tasks count too, and none counts twice. Above TALLIES_KEPT, the oldest sums are removed.
+ */
+import {
+  type CallPaid,
+  type EffectDone,
+  effectKind,
+  limits,
+  modelName,
+  SCORING_AGENT,
+  type StepFinished,
+  spaceOf,
+  type UsageSums,
+} from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { EffectRecord, Member } from "../records/records.ts";
+import type { UsageCountRecord, UsageRecord } from "../records/report-records.ts";
+import type { Application } from "../store/application.ts";
+import { journalOf } from "../store/journal.ts";
+import type { Transaction } from "../store/transaction.ts";
+import { chargeBudgets } from "./budget.ts";
+import { chargeSpace } from "./spaces.ts";
+
+export const DAY_MS = 86_400_000;
+const MODEL_LENGTH = 128;
+
+export const NO_SUMS: UsageSums = { steps: 0, failedAttempts: 0, calls: 0, failedCalls: 0, tokensIn: 0, tokensOut: 0, costUsd: 0 };
+const ONE_STEP: UsageSums = { ...NO_SUMS, steps: 1 };
+
+export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
+  return {
+    ...a,
+    steps: a.steps + b.steps,
+    failedAttempts: a.failedAttempts + b.failedAttempts,
+    calls: a.calls + b.calls,
+    failedCalls: a.failedCalls + b.failedCalls,
+    tokensIn: a.tokensIn + b.tokensIn,
+    tokensOut: a.tokensOut + b.tokensOut,
+    costUsd: a.costUsd + b.costUsd,
+  };
+}
+
+/** As for its task, what a step reports counts only if it has no recorded calls with a cost. */
+export function addUsageOfStep(app: Application, member: Member, command: StepFinished): void {
+  const { usage } = command;
+  const isOwn = usage.costUsd + usage.tokensIn + usage.tokensOut > 0 && journalOf(app.tx, command).usage === undefined;
+  if (isOwn) chargeBudgets(app, command.task, usage.costUsd);
+  addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
+}
+
+export function addUsageOfFailure(app: Application, member: Member, task: string): void {
+  addUsage(app, task, member, "", { ...NO_SUMS, failedAttempts: 1 });
+}
+
+export function addUsageOfCall(
+  app: Application,
+  member: Member,
+  effect: EffectRecord,
+  { task, usage, outcome, fallback }: EffectDone,
+): void {
+  const model = effectKind(effect).work === "model" ? (fallback?.replace(/^.*#/s, "") ?? modelName(effect.input)) : undefined;
+  if (model === undefined && usage === undefined) return;
+  const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: outcome.kind === "threw" ? 1 : 0 };
+  addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
+}
+
+export function addUsageOfUnrecorded(
+  app: Application,
+  member: Pick<Member, "agent">,
+  model: string,
+  { task, usage, effect }: CallPaid,
+): void {
+  const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: effect === undefined ? 1 : 0 };
+  addUsage(app, task, member, model.slice(0, MODEL_LENGTH).toWellFormed(), sums);
+}
+
+function addUsage(app: Application, task: string, member: Pick<Member, "agent">, model: string, sums: UsageSums): void {
+  const { tx, at, rehearsal } = app;
+  if (rehearsal) return;
+  const day = Math.floor(at / DAY_MS);
+  const space = spaceOf(task);
+  // The team wants the scores, so its judges must not use up a customer's money.
+  if (member.agent !== SCORING_AGENT || tx.task(task)?.scores === undefined) chargeSpace(app, space, sums.costUsd);
+  const agent = member.agent ?? "";
+  const key = keys.usage(day, space, agent, model);
+  const before = tx.get(key) as UsageRecord | undefined;
+  if (before === undefined) makeRoom(tx);
+  tx.put(key, summed(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
+}
+
+function makeRoom(tx: Transaction): void {
+  const { count = 0 } = (tx.get(keys.usageCount) as UsageCountRecord | undefined) ?? {};
+  if (count < limits.TALLIES_KEPT) {
+    tx.put(keys.usageCount, { count: count + 1 });
+    return;
+  }
+  for (const [key, oldest] of tx.first(keys.allUsage, 1)) {
+    tx.remove(key);
+    tx.put(keys.usageCount, { count, removedDay: (oldest as UsageRecord).day });
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Handles a message that answers an agent's question in the conversation. It opens no new task. Its sender gets the id of the task that asked, and
+ * can follow that one. A repeated message gets the same task, by its key or by the id that the new task would have had.
+ */
+import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import { scheduleKeyRemoval } from "../retention/retention.ts";
+import { type Application, ok } from "../store/application.ts";
+import { seenBefore } from "../tasks/admission.ts";
+import { effectResolved } from "../tasks/effects.ts";
+import { openTask } from "../tasks/task-lifecycle.ts";
+import { filesRefusal, takeFiles } from "./files.ts";
+
+/** As many as a dispatch can hold with their questions. */
+const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
+
+export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
+  const { answers, assign, input, requestDigest } = command;
+  if (answers === undefined) return openTask(app, command);
+  const seen = seenBefore(app, command) ?? filesRefusal(app.tx, command);
+  if (seen !== undefined) return seen;
+  const { value, ...place } = answers;
+  const request = `chat ${command.task}`;
+  const by = command.user === undefined ? {} : { by: command.user };
+  const result = effectResolved(app, { type: "EffectResolved", ...place, ...by, verdict: { kind: "done", value }, request, assign });
+  // Somebody else answered first, so this is an ordinary message.
+  if (result.outcome !== "ok") return openTask(app, command);
+  const key = command.key ?? command.task;
+  const follow = taskIn(app, command.conversation, answers.task);
+  app.tx.put(keys.idempotency(key), { task: follow, requestDigest, at: app.at });
+  scheduleKeyRemoval(app, key, app.at);
+  const conversation = app.tx.conversation(command.conversation);
+  if (conversation !== undefined) {
+    // Recorded together with its question, because "four" alone means nothing to a later reader.
+    const asked = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
+    const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
+    const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
+    const withQuestion = app.append(conversation, { ...about, by: agent, text: asked?.question ?? "" });
+    app.putConversation(app.append(withQuestion, { ...about, by: "user", ...labelsOf(command), text: input, ...takeFiles(app, command) }));
+    const asker = app.tx.task(follow);
+    if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });
+  }
+  return { ...ok, task: follow, conversation: command.conversation, status: app.tx.task(follow)?.status ?? "running" };
+}
+
+/** The task of this conversation that asked, or that called the agent that asked. */
+function taskIn(app: Application, conversation: string, asker: string): string {
+  for (let task = app.tx.task(asker); task !== undefined; task = task.parent && app.tx.task(task.parent.task)) {
+    if (task.conversation === conversation) return task.id;
+  }
+  return asker;
+}

@@ -1,0 +1,70 @@
+/**
+ * How long a stored chat stays, and how it goes.
+ *
+ * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its tasks and those that they called. When these are due, they
+ *   only leave the lists of ended tasks.
+ * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next message on, and not before EARLIER_RETENTION_MS have passed. So
+ *   a version with a wrong setting can be taken back.
+ * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next one due, and those that it called.
+ */
+import { limits } from "@triad/protocol";
+import type { ChatRecord } from "../records/chat-records.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationTaskRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { rootOf, settingsOf } from "../store/version-choice.ts";
+import { chatAt, chatOfTask, dropChat, putChat } from "./chat-store.ts";
+
+/** As the end of a task, it makes the task due. Those that were deleted on request have 0 (forget.ts). */
+export const EXPIRED = 1;
+
+/** While two versions share the tasks, the longer one counts. */
+function retentionOf(tx: StateReader): number {
+  const { share = 1, before } = tx.rollout() ?? {};
+  const versions = share < 1 ? [undefined, before] : [undefined];
+  return Math.max(...versions.map((version) => settingsOf(tx, version).chats?.retentionMs ?? tx.config().retentionMs));
+}
+
+const after = (tx: StateReader, at: number): number => Math.min(at + retentionOf(tx), Number.MAX_SAFE_INTEGER);
+
+/** Follows R2. */
+export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {
+  return Math.max(after(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
+}
+
+/** Follows R1. */
+export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
+  (task.endedAt ?? 0) > EXPIRED && chatOfTask(tx, rootOf(tx, task)) !== undefined;
+
+export function expireChat(app: Application, key: string): void {
+  const chat = chatAt(app.tx, key);
+  // The end of its last open task lists it again.
+  if (chat === undefined || chat.open > 0) return;
+  const dueAt = after(app.tx, chat.updatedAt);
+  if (dueAt > app.at) {
+    putChat(app, { ...chat, dueAt }); // Follows R2.
+    return;
+  }
+  dropChat(app, chat);
+  for (const { conversation } of chat.branches) expireFirst(app, conversation);
+}
+
+/** Follows R3. */
+export function expireFirst(app: Application, conversation: string): void {
+  const [first] = app.tx.first(keys.conversationTasks(conversation), 1).values();
+  if (first !== undefined) expireTask(app, (first as ConversationTaskRecord).task);
+}
+
+/** A task that has not ended is removed in its own time. */
+export function expireTask(app: Application, id: string): void {
+  const { tx } = app;
+  const task = tx.task(id);
+  if (task?.endedAt == null || task.endedAt <= EXPIRED) return;
+  unlistEnd(app, id, task.endedAt);
+  listEnd(app, id, EXPIRED);
+  app.putTask({ ...task, endedAt: EXPIRED });
+  const meta = tx.meta();
+  tx.put(keys.meta, { ...meta, oldestTask: Math.min(meta.oldestTask ?? EXPIRED, EXPIRED) });
+}

@@ -1,0 +1,192 @@
+/**
+ * Which files there are, and which conversations have them. A file goes with the last of these. Its object then becomes garbage, which a coordinator
+ * removes from the store (log/files/file-keeper.ts).
+ */
+import {
+  type AddFile,
+  type BeginUpload,
+  type CommandResult,
+  type DropObjects,
+  type FileView,
+  limits,
+  type OpenTask,
+  spaceOf,
+} from "@triad/protocol";
+import { noteFileOwner, noteUploader, ownsFile } from "../accounts/owners.ts";
+import type { FileRecord, StoredRecord, UploadRecord } from "../records/file-records.ts";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { withCallers } from "../store/callers.ts";
+import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { TOO_MANY_FILES } from "./answer-files.ts";
+
+const MIB = 1024 * 1024;
+
+export const fileOf = (tx: StateReader, id: string): FileRecord | undefined => tx.get(keys.file(id)) as FileRecord | undefined;
+
+/** The file, if the task's conversation has it, or that of a caller. */
+export function fileFor(tx: StateReader, task: TaskRecord, id: string): FileRecord | undefined {
+  return withCallers(tx, task).some(({ conversation }) => hasFile(tx, conversation, id)) ? fileOf(tx, id) : undefined;
+}
+
+/** A branch of a chat also has the files of those that it comes from. */
+function hasFile(tx: StateReader, conversation: string, id: string): boolean {
+  const holds = (one: string): boolean => tx.get(keys.heldFile(one, id)) !== undefined;
+  return holds(conversation) || (tx.conversation(conversation)?.sources ?? []).some(([source]) => holds(source));
+}
+
+export const storedBytesOf = (tx: StateReader, space: string): number =>
+  (tx.get(keys.stored(space)) as StoredRecord | undefined)?.storedBytes ?? 0;
+
+function count({ tx }: Application, space: string, bytes: number): void {
+  const storedBytes = storedBytesOf(tx, space) + bytes;
+  if (storedBytes === 0) tx.remove(keys.stored(space));
+  else tx.put(keys.stored(space), { storedBytes });
+}
+
+function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
+  const { fileMib } = tx.space(space)?.limits ?? {};
+  const bytesMax = fileMib === undefined ? limits.SPACE_FILE_BYTES_DEFAULT : fileMib * MIB;
+  if (space === "" || storedBytesOf(tx, space) + bytes <= bytesMax) return undefined;
+  return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, { bytesMax });
+}
+
+export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
+  if (app.tx.get(keys.upload(object)) !== undefined) return { outcome: "duplicate" };
+  const full = quotaRefusal(app.tx, space, 1);
+  if (full !== undefined) return full;
+  // The writer gives up after half of this time.
+  const until = app.at + 2 * limits.UPLOAD_MS;
+  app.tx.put(keys.upload(object), { by, until });
+  listExpiry(app, "upload", object, until);
+  return ok;
+}
+
+/** Returns whether the object was being written. */
+function endUpload(app: Application, object: string): boolean {
+  const upload = app.tx.get(keys.upload(object)) as UploadRecord | undefined;
+  if (upload === undefined) return false;
+  app.tx.remove(keys.upload(object));
+  unlistExpiry(app, "upload", object, upload.until);
+  return true;
+}
+
+export function expireUpload(app: Application, object: string): void {
+  if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
+}
+
+export function addFile(app: Application, { object, file, made, replaces, user }: AddFile): CommandResult {
+  const { tx } = app;
+  const known = fileOf(tx, file.id);
+  if (tx.get(keys.upload(object)) === undefined)
+    return known === undefined ? refused("TRIAD_FILE_UNAVAILABLE", "the upload took too long") : { outcome: "duplicate" };
+  const maker = made === undefined ? undefined : tx.task(made.task);
+  const refusal =
+    (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
+    (made && makerRefusal(tx, maker, file, made.attach));
+  if (refusal !== undefined) return refusal;
+  endUpload(app, object);
+  const isKept = known !== undefined && known.object !== replaces;
+  if (known === undefined) count(app, spaceOf(file.id), file.bytes);
+  else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
+  const record: FileRecord = isKept ? known : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
+  const until = app.at + limits.UNUSED_FILE_MS;
+  unlistExpiry(app, "file", file.id, record.until);
+  listExpiry(app, "file", file.id, until);
+  tx.put(keys.file(file.id), { ...record, until });
+  if (user !== undefined) noteUploader(app, user, file.id, until);
+  // A called agent makes its files for its callers too.
+  for (const task of maker === undefined ? [] : withCallers(tx, maker)) {
+    holdFiles(app, task, [file]);
+    if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
+      app.putTask({ ...task, outputFiles: [...othersOf(task, file), file] });
+  }
+  return ok;
+}
+
+/** A file replaces an earlier one with its name. */
+const othersOf = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
+  outputFiles.filter(({ name }) => name !== file.name);
+
+function makerRefusal(tx: StateReader, task: TaskRecord | undefined, file: FileView, attach: boolean): CommandResult | undefined {
+  if (task === undefined || task.phase === "ended") return refused("TRIAD_CANCELLED", "the task has ended");
+  if (!attach || withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)) return undefined;
+  return refused(TOO_MANY_FILES.code, TOO_MANY_FILES.message);
+}
+
+export function dropObjects(app: Application, { objects, abandoned }: DropObjects): CommandResult {
+  for (const object of objects) {
+    if (abandoned) expireUpload(app, object);
+    else app.tx.remove(keys.garbage(object));
+  }
+  return ok;
+}
+
+/** Returns why a request can't have its files. A file of another space does not exist for it. Nor does another person's, with `byUser`. */
+export function filesRefusal(tx: StateReader, { task, files = [], user = "", byUser }: OpenTask): CommandResult | undefined {
+  const isForeign = (id: string): boolean => spaceOf(id) !== spaceOf(task) || (byUser !== undefined && !ownsFile(tx, user, id));
+  const missing = files.find(({ id }) => isForeign(id) || fileOf(tx, id) === undefined);
+  return missing && refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, { file: missing.id });
+}
+
+/** Gives a request's files to its conversation. Returns them as a field for its input or its event. */
+export function takeFiles(app: Application, command: OpenTask): { readonly files?: readonly FileView[] } {
+  const found = (command.files ?? []).flatMap(({ id, name }) => {
+    const file = fileOf(app.tx, id);
+    return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
+  });
+  holdFiles(app, command, found);
+  return found.length === 0 ? {} : { files: found };
+}
+
+function holdFiles(app: Application, { conversation, user }: Pick<TaskRecord, "conversation" | "user">, files: readonly FileView[]): void {
+  const { tx } = app;
+  for (const { id } of files) {
+    const { until, ...file } = fileOf(tx, id) as FileRecord;
+    const isNew = tx.get(keys.heldFile(conversation, id)) === undefined;
+    unlistExpiry(app, "file", id, until);
+    if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at });
+    tx.put(keys.file(id), { ...file, uses: file.uses + Number(isNew) });
+    noteFileOwner(app, conversation, user, id);
+  }
+}
+
+/**
+ * The conversation is removed. Releases at most `most` of its files, and returns their number.
+ * @param isForgotten on request. Then a later upload of the same bytes does not keep a file either
+ */
+export function releaseFiles(app: Application, conversation: string, isForgotten: boolean, most: number): number {
+  const prefix = keys.heldFiles(conversation);
+  const held = [...app.tx.first(prefix, most).keys()];
+  for (const key of held) {
+    app.tx.remove(key);
+    const id = key.slice(prefix.length);
+    const file = fileOf(app.tx, id);
+    if (file === undefined) continue;
+    const { until, ...rest } = file;
+    const goesNow = isForgotten && file.uses === 1;
+    if (goesNow) unlistExpiry(app, "file", id, until);
+    keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
+  }
+  return held.length;
+}
+
+/** No task has taken the latest upload of the file. */
+export function expireFile(app: Application, id: string): void {
+  const file = fileOf(app.tx, id);
+  if (file === undefined) return;
+  const { until: _, ...rest } = file;
+  keepIfUsed(app, id, rest);
+}
+
+function keepIfUsed(app: Application, id: string, file: FileRecord): void {
+  if (file.uses > 0 || file.until !== undefined) {
+    app.tx.put(keys.file(id), file);
+    return;
+  }
+  app.tx.remove(keys.file(id));
+  app.tx.put(keys.garbage(file.object), { at: app.at, file: id });
+  count(app, spaceOf(id), -file.bytes);
+}

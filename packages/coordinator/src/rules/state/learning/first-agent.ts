@@ -1,0 +1,43 @@
+/** Who gets a new message without the router. An agent with `handoffs` keeps the conversation. Otherwise the team's `entry` gets it. */
+
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { manifestIn, settingsOf, versionFor } from "../store/version-choice.ts";
+import { neededSkills } from "./candidates.ts";
+
+/** Whether the task asks for no skills and no ensemble. */
+export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
+  return strategy.kind === "single" && neededSkills(requires ?? {}).length === 0;
+}
+
+export interface FixedAgent {
+  readonly agent: string;
+  readonly rule: "keeps" | "entry";
+}
+
+/** The agent for a message that asks for nobody. Undefined: the router chooses. Without a task, the current version decides. */
+export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined, task?: TaskRecord): FixedAgent | undefined {
+  const version = task === undefined ? undefined : versionFor(tx, task);
+  const last = conversation === undefined ? undefined : keeperOf(tx, conversation, version);
+  if (last !== undefined) return { agent: last, rule: "keeps" };
+  const { entry } = settingsOf(tx, version);
+  return entry === undefined ? undefined : { agent: entry, rule: "entry" };
+}
+
+function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord, version: string | undefined): string | undefined {
+  const manifest = lastAgent === null ? undefined : manifestIn(tx, version, lastAgent);
+  if (manifest?.handoffs === undefined) return undefined;
+  // A call has a conversation of its own. Nobody has handed a user's conversation to the called agent.
+  return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
+}
+
+function beganWithCall(tx: StateReader, conversation: string): boolean {
+  const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
+  return first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined;
+}
+
+/** Null: the router chooses. */
+export function firstAgent(tx: StateReader, task: TaskRecord, conversation: ConversationRecord): string | null {
+  return (isForAnybody(task) ? fixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
+}

@@ -1,0 +1,99 @@
+/** Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a missed deadline teach nothing. */
+import { limits, type NegotiationTerms, type Requirements, type SkillStatistics } from "@triad/protocol";
+import { observeCommitted, observeFailed, observeQuality, type StepMeasure, skillShares } from "../../routing/statistics.ts";
+import { keys } from "../records/keys.ts";
+import type { AgentRecord, TeamRecord } from "../records/records.ts";
+import type { VersionFigures } from "../records/version-records.ts";
+import type { Application } from "../store/application.ts";
+
+function updateSkills(
+  app: Application,
+  name: string,
+  requires: Requirements,
+  update: (stats: SkillStatistics, share: number) => SkillStatistics,
+  more: Partial<AgentRecord> = {},
+): void {
+  const agent = app.tx.agent(name);
+  if (agent === undefined) return;
+  const skills: Record<string, SkillStatistics> = { ...agent.skills };
+  for (const { skill, share } of skillShares(requires)) {
+    const stats = Object.hasOwn(skills, skill) ? skills[skill] : undefined;
+    if (stats !== undefined) skills[skill] = update(stats, share);
+  }
+  app.tx.put(keys.agent(name), { ...agent, ...more, skills });
+}
+
+/**
+ * Learns from a committed step: done, latency, cost, samples, and quality if the agent judged itself.
+ * @param step absent for a member of an ensemble whose answer is not the step's output
+ */
+export function learnCommitted(
+  app: Application,
+  name: string,
+  requires: Requirements,
+  measure: StepMeasure,
+  quality: number | null,
+  version?: string,
+  step?: readonly [task: string, n: number],
+): void {
+  const figures = { steps: 1, ...measure, ...judged(quality) };
+  const before = app.tx.agent(name);
+  const steps = (before?.steps ?? 0) + 1;
+  const latest = step === undefined ? {} : { latest: [...(before?.latest ?? []).slice(1 - limits.PROFILE_STEPS), step] };
+  const update = (stats: SkillStatistics, share: number): SkillStatistics => {
+    const committed = observeCommitted(stats, share, measure);
+    return quality === null ? committed : observeQuality(committed, share, quality);
+  };
+  updateSkills(app, name, requires, update, { steps, ...latest, ...ofVersion(app, name, version, figures) });
+}
+
+/** Learns from an attempt that threw, timed out or crashed its thread. */
+export function learnFailed(app: Application, name: string, requires: Requirements, version?: string): void {
+  const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
+  updateSkills(app, name, requires, observeFailed, { failures, ...ofVersion(app, name, version, { failures: 1 }) });
+}
+
+/** Learns from a judgement by somebody else. */
+export function learnQuality(app: Application, name: string, requires: Requirements, quality: number, version?: string): void {
+  const more = ofVersion(app, name, version, judged(quality));
+  updateSkills(app, name, requires, (stats, share) => observeQuality(stats, share, quality), more);
+}
+
+const judged = (quality: number | null): { readonly judged: number; readonly quality: number } =>
+  quality === null ? { judged: 0, quality: 0 } : { judged: 1, quality };
+
+/** Adds a step's measurements to the agent's statistics of this version. */
+function ofVersion(
+  app: Application,
+  name: string,
+  version: string | undefined,
+  more: Partial<Omit<VersionFigures, "version">>,
+): Pick<AgentRecord, "versions"> {
+  if (version === undefined) return {};
+  const before = app.tx.agent(name)?.versions ?? [];
+  const known = before.find((one) => one.version === version);
+  const { steps = 0, failures = 0, serviceMs = 0, costUsd = 0, judged: count = 0, quality = 0 } = more;
+  const sums: VersionFigures = {
+    version,
+    steps: (known?.steps ?? 0) + steps,
+    failures: (known?.failures ?? 0) + failures,
+    serviceMs: (known?.serviceMs ?? 0) + serviceMs,
+    costUsd: (known?.costUsd ?? 0) + costUsd,
+    judged: (known?.judged ?? 0) + count,
+    quality: (known?.quality ?? 0) + quality,
+  };
+  if (known !== undefined) return { versions: before.map((one) => (one === known ? sums : one)) };
+  return { versions: [...before, sums].slice(-limits.VERSION_FIGURES_KEPT) };
+}
+
+/** The mean quality over the agent's skills, used for trust weights. */
+export function trustOf(agent: AgentRecord | undefined): number {
+  const names = Object.keys(agent?.skills ?? {}).sort();
+  let quality = 0;
+  for (const skill of names) quality += agent?.skills[skill]?.quality ?? 0;
+  return names.length === 0 ? 1 : Math.min(1, quality / names.length);
+}
+
+export function termsOf({ alpha, negotiation }: TeamRecord, agent: AgentRecord | undefined): NegotiationTerms {
+  return [alpha, negotiation.lambda, negotiation.beta, negotiation.weights === "trust" ? trustOf(agent) : null];
+}

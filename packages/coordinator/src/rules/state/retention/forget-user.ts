@@ -1,0 +1,51 @@
+/**
+ * Removes a person's memory on request. They may have thousands of exchanges, and any number of tasks that keep replaced facts. So each command removes a piece,
+ * and a record of the state lets any leader go on.
+ */
+import type { CommandResult, ForgetUser } from "@triad/protocol";
+import { personOf } from "../accounts/person.ts";
+import { forgetReplaced, hasHolders } from "../conversations/replaced-facts.ts";
+import { forgetItems, userOf } from "../conversations/user-memory.ts";
+import { keys } from "../records/keys.ts";
+import type { Budget } from "../records/long-task-records.ts";
+import { type Application, ok } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+/** The records that the command itself changes. */
+const AT_ONCE = 512;
+const ITEMS_AT_ONCE = 32;
+
+export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
+  const { tx } = app;
+  const person = personOf(space, user);
+  if (userOf(tx, person) === undefined && !hasHolders(tx, { person })) return { outcome: "duplicate" };
+  if (app.rehearsal || forgetPiece(app, person, { records: AT_ONCE })) return ok;
+  tx.put(keys.forgetUser(person), { at: app.at });
+  // As in forget.ts: something is due at once.
+  tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
+  return ok;
+}
+
+export const isForgettingUsers = (tx: StateReader): boolean => tx.first(keys.forgetUsers, 1).size > 0;
+
+/** Goes on with the people that earlier commands have not finished. */
+export function forgetSomeUsers(app: Application, budget: Budget): void {
+  while (budget.records > 0) {
+    const [key] = app.tx.first(keys.forgetUsers, 1).keys();
+    if (key === undefined || !forgetPiece(app, key.slice(keys.forgetUsers.length), budget)) return;
+    app.tx.remove(key);
+  }
+}
+
+/** Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see both the memory and its holders empty. */
+function forgetPiece(app: Application, person: string, budget: Budget): boolean {
+  for (let user = userOf(app.tx, person); user !== undefined; user = userOf(app.tx, person)) {
+    if (budget.records <= 0) return false;
+    const { facts, first, next } = user;
+    const numbers = Array.from({ length: Math.min(ITEMS_AT_ONCE, next - first) }, (_, i) => first + i);
+    const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...numbers];
+    forgetItems(app, person, items);
+    budget.records -= 4 + 2 * items.length;
+  }
+  return forgetReplaced(app, { person }, budget);
+}

@@ -1,0 +1,143 @@
+/**
+ * Removes a conversation on request, with all its tasks and those that they called: these contain texts of the conversation too.
+ *
+ * - F1: Large conversations would stop everything for seconds. So their tasks only become due, some with each command, and are removed like all others. The
+ *   conversation of a called task follows when the call's record goes (removal.ts).
+ * - F2: Meanwhile, the conversation takes no new task, which would keep its transcript.
+ * - F3: A task that has not ended refuses the request. The command looks only at the newest records. The API has looked at all of them before.
+ * - F4: The branches of a stored chat share their events, so they go together.
+ */
+import { CHECK_STEP, type CommandResult, type ForgetConversation, type OpenTask } from "@triad/protocol";
+import { chatOf, dropChat, taskAt, withBranches } from "../conversations/chat-store.ts";
+import { forgetReplaced } from "../conversations/replaced-facts.ts";
+import { forgetTraces, hasTraces } from "../conversations/user-memory.ts";
+import { keys } from "../records/keys.ts";
+import type { Budget, ForgetRecord, RemovalRecord } from "../records/long-task-records.ts";
+import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { membersOf } from "../tasks/assignment.ts";
+
+/** The tasks and steps that the command itself looks at, and the records that it changes. */
+const AT_ONCE = 256;
+const TRACES_AT_ONCE = 32;
+
+export const removalOf = (tx: StateReader): RemovalRecord | undefined =>
+  tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
+
+export function forgetConversation(app: Application, { conversation: id }: ForgetConversation): CommandResult {
+  const { tx } = app;
+  // A user's memory may have outlived the conversation.
+  if (tx.conversation(id) === undefined && !hasTraces(tx, id) && removalOf(tx)?.conversation?.id !== id)
+    return refused("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
+  let looked = 0;
+  for (const busy of refusalsAround(tx, id)) {
+    if (busy !== undefined) return busy;
+    if (++looked === AT_ONCE) break; // Follows F3.
+  }
+  // The rehearsal only needs the answer.
+  if (app.rehearsal) return ok;
+  // Retention may have begun to remove it. Whoever asks waits for the end of that too.
+  const begun = removalOf(tx);
+  if (begun !== undefined && begun.conversation?.id === id) tx.put(keys.removal, { ...begun, isForgotten: true });
+  forgetIn(app, id, undefined, { records: 2 * AT_ONCE });
+  tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
+  return ok;
+}
+
+/** Goes through the tasks of a conversation and their calls, the newest first. Yields for each task and step: a refusal if it has not ended. */
+export function* refusalsAround(tx: StateReader, first: string): Generator<CommandResult | undefined> {
+  const conversations = new Set(withBranches(tx, first));
+  // A set may grow while it is iterated. Added conversations are visited too.
+  for (const conversation of conversations) {
+    let { opened: place = 0, tasks = 0 } = tx.conversation(conversation) ?? {};
+    for (; tasks > 0 && place > 0; place--) {
+      const task = taskAt(tx, conversation, place);
+      const message = `task ${task?.id} of this conversation has not ended; cancel it first`;
+      yield task === undefined || task.phase === "ended" ? undefined : refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
+      if (task === undefined) continue;
+      tasks--;
+      for (const called of calledBy(tx, task)) {
+        for (const one of called) conversations.add(one.conversation);
+        yield undefined;
+      }
+    }
+  }
+}
+
+/** For each step. */
+function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
+  for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
+    const effects = Array.from({ length: membersOf(task) }, (_, member) => tx.effects(task.id, step, member)).flat();
+    yield effects.flatMap(({ call }) => (call === undefined ? [] : (tx.task(call) ?? [])));
+  }
+}
+
+/** A forgotten task has called this one. */
+export function forgetCalled(app: Application, id: string, budget: Budget): void {
+  const called = app.tx.task(id);
+  if (called !== undefined && called.endedAt !== 0) forgetIn(app, called.conversation, undefined, budget);
+}
+
+/** Goes on with the conversations that earlier commands have not finished. */
+export function forgetSome(app: Application, budget: Budget): void {
+  while (budget.records > 0) {
+    const [next] = app.tx.first(keys.forgets, 1);
+    if (next === undefined) return;
+    forgetIn(app, next[0].slice(keys.forgets.length), next[1] as ForgetRecord, budget);
+  }
+}
+
+/** Follows F1. */
+function forgetIn(app: Application, id: string, begun: ForgetRecord | undefined, budget: Budget): void {
+  const { tx } = app;
+  const conversation = tx.conversation(id);
+  forgetBranches(app, conversation);
+  let { left, tasks } = begun ?? { left: conversation?.opened ?? 0, tasks: conversation?.tasks ?? 0 };
+  for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
+    const task = taskAt(tx, id, left);
+    if (task === undefined) continue;
+    tasks--;
+    // It was retried since the request.
+    if (task.phase !== "ended") continue;
+    unlistEnd(app, task.id, task.endedAt ?? 0);
+    listEnd(app, task.id, 0);
+    app.putTask({ ...task, endedAt: 0 });
+    budget.records -= 3;
+  }
+  let isDone = false;
+  // An undo may bring a replaced fact back, and a task may replace one. So one command must see both lists empty.
+  while (!isDone && forgetReplaced(app, { conversation: id }, budget)) {
+    const traces = forgetTraces(app, id, TRACES_AT_ONCE);
+    budget.records -= 1 + 4 * traces;
+    isDone = traces < TRACES_AT_ONCE;
+  }
+  if (!isDone) tx.put(keys.forget(id), { left, tasks });
+  else if (tx.get(keys.forget(id)) !== undefined) tx.remove(keys.forget(id));
+}
+
+/** Follows F4. */
+function forgetBranches(app: Application, conversation: ConversationRecord | undefined): void {
+  const chat = chatOf(app.tx, conversation);
+  if (chat === undefined) return;
+  dropChat(app, chat);
+  for (const branch of chat.branches) {
+    const { opened: left = 0, tasks = 0 } = app.tx.conversation(branch.conversation) ?? {};
+    app.tx.put(keys.forget(branch.conversation), { left, tasks });
+  }
+}
+
+/** Follows F2, and M3 of removal.ts. */
+export function removalRefusal(tx: StateReader, { task, conversation }: OpenTask): CommandResult | undefined {
+  const removal = removalOf(tx);
+  const isGoing = removal?.task.id === task || removal?.conversation?.id === conversation || isForgotten(tx, conversation);
+  return isGoing ? refused("TRIAD_NOT_READY", `conversation ${conversation} is being removed; repeat the request in a moment`) : undefined;
+}
+
+function isForgotten(tx: StateReader, conversation: string): boolean {
+  if (tx.meta().oldestTask !== 0) return false;
+  if (tx.get(keys.forget(conversation)) !== undefined) return true;
+  const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
+  return first !== undefined && tx.task((first as ConversationTaskRecord).task)?.endedAt === 0;
+}

@@ -1,0 +1,195 @@
+/**
+ * Removes a task, and its conversation with its last task. A task may have a hundred thousand records, and everything waits while an entry is applied.
+ *
+ * - M1: The records of the task and the conversation go first, so nothing leads to the others any more.
+ * - M2: The others go in pieces, each from its last number down. What is left is a record of the state, so any leader goes on with it.
+ * - M3: Until the end, neither id can be used again, because new records would have the keys of old ones.
+ */
+import { type Body, CHECK_STEP, spaceOf } from "@triad/protocol";
+import { noteWriter, unlistConversation } from "../accounts/owners.ts";
+import { personOf } from "../accounts/person.ts";
+import { EXPIRED, expireFirst, expireTask } from "../conversations/chat-retention.ts";
+import { chatMessageOf } from "../conversations/chat-store.ts";
+import { releaseFiles } from "../conversations/files.ts";
+import { forgetRequests } from "../conversations/known-requests.ts";
+import { unlistHolder } from "../conversations/replaced-facts.ts";
+import { removeNote } from "../conversations/user-facts.ts";
+import { keys } from "../records/keys.ts";
+import type { Budget, ConversationRemains, RemovalRecord, TaskRemains } from "../records/long-task-records.ts";
+import type { PartialRecord, StepRecord, TaskRecord } from "../records/records.ts";
+import { removeSteps, stepsBeforePage } from "../records/step-pages.ts";
+import { removeLastEvents } from "../records/task-events.ts";
+import type { Application } from "../store/application.ts";
+import { unlistEnd } from "../store/ended-tasks.ts";
+import { removeJournal } from "../store/journal.ts";
+import { forgetTold } from "../store/outbox.ts";
+import { removeIndex } from "../store/step-index.ts";
+import { membersOf, voidOthers } from "../tasks/assignment.ts";
+import { countTask } from "../tasks/task-counts.ts";
+import { forgetCalled } from "./forget.ts";
+
+/** Files of a conversation, or its entries in the lists of people. */
+const AT_ONCE = 32;
+
+export function removePartials(app: Application, task: string): void {
+  for (const [key, record] of app.tx.list(keys.allPartials(task))) {
+    app.release((record as PartialRecord).output);
+    app.tx.remove(key);
+  }
+}
+
+/** The texts in a step's record, including those of its members. */
+export function bodiesOfStep({
+  output = null,
+  members,
+}: {
+  readonly output?: Body | null;
+  readonly members?: StepRecord["members"];
+}): readonly (Body | null)[] {
+  return [output, ...(members ?? []).map((member) => member.output)];
+}
+
+// Numbered records are removed by their numbers. Listing them would search through everything written recently.
+
+/** Removes the task's committed steps from `first` on. */
+export function removeStepsFrom(app: Application, { id, steps }: Pick<TaskRecord, "id" | "steps">, first: number): void {
+  for (const step of removeSteps(app.tx, id, first, steps)) for (const body of bodiesOfStep(step)) app.release(body);
+}
+
+/** Removes the tasks that compute these scores, also those that still run. */
+export function removeScorings(app: Application, scores: readonly { readonly task?: string | undefined }[]): void {
+  for (const { task: id } of scores) {
+    const task = id === undefined ? undefined : app.tx.task(id);
+    if (task === undefined) continue;
+    if (task.phase !== "ended") {
+      if (task.step !== null) voidOthers(app, task.step, -1);
+      countTask(app, task, -1);
+      app.tx.remove(keys.open(task.id));
+    }
+    // A score has one step, so it goes at once.
+    removeSome(app, beginRemoval(app, task), { records: Number.POSITIVE_INFINITY });
+  }
+}
+
+/** Follows M1. Returns what is left. */
+export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord {
+  const { tx } = app;
+  const { id, events } = task;
+  const steps = Math.max(task.steps, task.stepsMax ?? 0);
+  const outcome = tx.outcome(id);
+  if (outcome !== undefined) {
+    removeScorings(app, outcome.scores);
+    tx.remove(keys.outcome(id));
+  }
+  tx.remove(keys.task(id));
+  unlistEnd(app, id, task.endedAt ?? 0);
+  tx.remove(keys.input(id));
+  if (task.budget !== undefined) tx.remove(keys.spent(id));
+  forgetRequests(app, task);
+  forgetTold(tx, id);
+  if (task.key !== null && tx.idempotency(task.key)?.task === id) {
+    // The key must not outlive its task.
+    tx.remove(keys.idempotency(task.key));
+    tx.remove(keys.due("key", task.openedAt, task.key));
+  }
+  // One more, because a failed task has a step that was never committed.
+  const journals = steps + 1;
+  const notes = { person: personOf(spaceOf(id), task.user ?? ""), notes: task.known?.count ?? 0 };
+  if (notes.notes > 0) unlistHolder(app, id, notes.person);
+  const isInChat = tx.conversation(task.conversation)?.chat !== undefined;
+  const conversation = leaveConversation(app, task);
+  if (isInChat) {
+    removeScorings(app, [{ task: chatMessageOf(tx, id).titling }]);
+    tx.remove(keys.chatMessage(id));
+    if (task.endedAt !== 0) expireFirst(app, task.conversation);
+  }
+  return {
+    task: { id, members: membersOf(task), steps, journals, events, ...notes },
+    ...(conversation === undefined ? {} : { conversation }),
+    isForgotten: task.endedAt === 0,
+    ...(isInChat || task.endedAt === EXPIRED ? { isOfChat: true } : {}),
+  };
+}
+
+/** Returns what is left of the conversation, if this was its last task. */
+function leaveConversation(app: Application, task: TaskRecord): ConversationRemains | undefined {
+  const { tx } = app;
+  const conversation = tx.conversation(task.conversation);
+  if (conversation === undefined) return undefined;
+  const { id, tasks, events, factChanges = 0 } = conversation;
+  tx.remove(keys.conversationTask(id, task.place));
+  if (tasks > 1) {
+    // Its message stays. A task of feature level 3 has not noted its user.
+    if (task.parent === undefined) noteWriter(app, id, task.user);
+    app.putConversation({ ...conversation, tasks: tasks - 1 });
+    return undefined;
+  }
+  tx.remove(keys.conversation(id));
+  if (tx.conversationTrial(id) !== undefined) tx.remove(keys.conversationTrial(id));
+  // Their number has a limit.
+  for (const prefix of [keys.facts, keys.contexts]) for (const key of tx.list(prefix(id)).keys()) tx.remove(key);
+  return { id, events, factChanges };
+}
+
+/** Follows M2. Returns what is left, if anything is. */
+export function removeSome(app: Application, removal: RemovalRecord, budget: Budget): RemovalRecord | undefined {
+  const task = removeOfTask(app, removal, budget);
+  if (task.journals + task.steps + task.events + task.notes > 0) return { ...removal, task };
+  if (removal.conversation === undefined) return undefined;
+  const conversation = removeOfConversation(app, removal.conversation, budget);
+  if (conversation.events + conversation.factChanges > 0) return { ...removal, task, conversation };
+  for (let released = AT_ONCE; released >= AT_ONCE; budget.records -= 4 * released) {
+    if (budget.records <= 0) return { ...removal, task, conversation };
+    released = releaseFiles(app, conversation.id, removal.isForgotten, AT_ONCE);
+    // Last, so that a deletion finds the conversation as long as anything of it is left.
+    if (released < AT_ONCE) released += unlistConversation(app, conversation.id, AT_ONCE);
+  }
+  return undefined;
+}
+
+/** Calls `remove` with the last number that is left, which returns the next one. Returns where the budget has ended, or 0. */
+function countDown(from: number, budget: Budget, remove: (last: number) => number): number {
+  let left = from;
+  for (; left > 0 && budget.records > 0; budget.records--) left = remove(left);
+  return left;
+}
+
+function removeOfTask(app: Application, { task, isForgotten, isOfChat }: RemovalRecord, budget: Budget): TaskRemains {
+  const { id } = task;
+  const journals = countDown(task.journals, budget, (step) => {
+    for (let member = 0; member < task.members; member++) {
+      const effects = (step === 1 ? [step, CHECK_STEP] : [step]).flatMap((n) => removeJournal(app, { task: id, step: n, member }));
+      budget.records -= effects.length;
+      for (const call of effects.flatMap((effect) => effect.call ?? [])) {
+        if (isForgotten) forgetCalled(app, call, budget);
+        else if (isOfChat === true) expireTask(app, call);
+      }
+    }
+    removeIndex(app.tx, id, step);
+    return step - 1;
+  });
+  const steps = countDown(task.steps, budget, (last) => {
+    removeStepsFrom(app, { id, steps: last }, stepsBeforePage(last) + 1);
+    return stepsBeforePage(last);
+  });
+  const events = countDown(task.events, budget, (last) => removeLastEvents(app.tx, id, last));
+  const notes = countDown(task.notes, budget, (k) => {
+    removeNote(app, id, task.person, k);
+    return k - 1;
+  });
+  return { ...task, journals, steps, events, notes };
+}
+
+function removeOfConversation(app: Application, remains: ConversationRemains, budget: Budget): ConversationRemains {
+  const { id } = remains;
+  const events = countDown(remains.events, budget, (seq) => {
+    app.release(app.tx.event(id, seq)?.body);
+    app.tx.remove(keys.event(id, seq));
+    return seq - 1;
+  });
+  const factChanges = countDown(remains.factChanges, budget, (k) => {
+    app.tx.remove(keys.factChange(id, k));
+    return k - 1;
+  });
+  return { id, events, factChanges };
+}

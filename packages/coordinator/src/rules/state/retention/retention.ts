@@ -1,0 +1,143 @@
+/**
+ * Removes what log time makes obsolete, oldest first: ended tasks, their idempotency keys, and conversations with their last task. A Tick is proposed
+ * for this and removes many records. Any other command removes a few, but more than it creates: an entry has hundreds of commands, and everything
+ * waits while it is applied.
+ */
+
+import { type CommandResult, limits } from "@triad/protocol";
+import { expireChat, isKeptByChat } from "../conversations/chat-retention.ts";
+import { expireFile, expireUpload } from "../conversations/files.ts";
+import { expireUser } from "../conversations/user-memory.ts";
+import { keys } from "../records/keys.ts";
+import type { Budget } from "../records/long-task-records.ts";
+import type { DueRecord, MetaRecord, TaskRecord } from "../records/records.ts";
+import { type Application, ok } from "../store/application.ts";
+import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
+import { sweepExpiries } from "../store/expiries.ts";
+import { dropStaged, isStagedDue } from "../store/staging.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { isVersionDue } from "../store/version-choice.ts";
+import { forgetSome, removalOf } from "./forget.ts";
+import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
+import { beginRemoval, removeSome } from "./removal.ts";
+
+/** The records that every task has, and that its removal reads. */
+const TASK_RECORDS = 4;
+/** During a long removal, one tick follows the other. The commands of running tasks wait for those and do a part themselves, so all pieces are smaller by this factor. */
+const SMALLER_WHILE_REMOVING = 6;
+
+/** Schedules an ended task for removal, and its key for when that is old enough as well. */
+export function scheduleRemoval(app: Application, task: TaskRecord): void {
+  const { tx } = app;
+  listEnd(app, task.id, app.at);
+  const meta = tx.meta();
+  tx.put(keys.meta, { ...meta, oldestTask: meta.oldestTask ?? app.at });
+  if (task.key !== null) scheduleKeyRemoval(app, task.key, task.openedAt);
+}
+
+/** @param at when the key was first used */
+export function scheduleKeyRemoval({ tx }: Application, key: string, at: number): void {
+  tx.put(keys.due("key", at, key), { at, id: key });
+  const meta = tx.meta();
+  tx.put(keys.meta, { ...meta, oldestKey: meta.oldestKey === null || at < meta.oldestKey ? at : meta.oldestKey });
+}
+
+export function pauseRetention({ tx, at }: Application): CommandResult {
+  tx.put(keys.meta, { ...tx.meta(), pausedUntil: at + limits.RETENTION_PAUSE_MS });
+  return ok;
+}
+
+const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < pausedUntil;
+
+/** Tasks that ended up to this time are due. Those that were deleted on request have the time 0 (forget.ts). */
+function lastEndDue(tx: StateReader, at: number): number {
+  return isPaused(tx.meta(), at) ? 0 : Math.max(0, at - tx.config().retentionMs);
+}
+
+/** Whether a command at log time `at` would remove something, so that a Tick is worth an entry. */
+export function anythingDue(app: { readonly tx: StateReader }, at: number): boolean {
+  const meta = app.tx.meta();
+  const config = app.tx.config();
+  return (
+    meta.isRemoving === true ||
+    (meta.oldestTask !== null && meta.oldestTask <= lastEndDue(app.tx, at)) ||
+    (meta.oldestKey !== null && meta.oldestKey + config.keyTtlMs <= at) ||
+    (meta.nextExpiry !== undefined && meta.nextExpiry <= at && !isPaused(meta, at)) ||
+    isStagedDue(meta, at) ||
+    isVersionDue(meta.emptyVersion, at)
+  );
+}
+
+/** Removes what is due: at most `most` tasks and keys, and a limited number of their records. Called at the start of every command. */
+export function removeDue(app: Application, most: number): void {
+  if (!anythingDue(app, app.at)) return;
+  if (isStagedDue(app.tx.meta(), app.at)) dropStaged(app);
+  const removedKeys = removeKeys(app, most);
+  // The leader's rehearsal of a command needs none of this.
+  if (app.rehearsal) return;
+  const pieces = app.tx.meta().isRemoving === true ? Math.ceil(most / SMALLER_WHILE_REMOVING) : most;
+  removeTasks(app, most - removedKeys, { records: pieces * limits.RECORDS_PER_DUE });
+  if (!isPaused(app.tx.meta(), app.at))
+    sweepExpiries(app, most, {
+      upload: expireUpload,
+      file: expireFile,
+      user: expireUser,
+      chat: expireChat,
+      record: ({ tx }, key) => tx.remove(key),
+    });
+}
+
+function removeKeys({ tx, at }: Application, most: number): number {
+  let removed = 0;
+  let oldestKey: number | null = null;
+  // One more, because the first remaining record tells when the next removal is due.
+  for (const [key, record] of tx.first(keys.dues("key"), most + 1)) {
+    const due = record as DueRecord;
+    if (removed >= most || due.at + tx.config().keyTtlMs > at) {
+      oldestKey = due.at;
+      break;
+    }
+    tx.remove(key);
+    tx.remove(keys.idempotency(due.id));
+    removed++;
+  }
+  tx.put(keys.meta, { ...tx.meta(), oldestKey });
+  return removed;
+}
+
+/** Reads the list again at its end, because the tasks that a removed one has called may have become due. */
+function* dueTasks({ tx, at }: Application, most: number): Generator<DueRecord> {
+  for (let left = most; left > 0; ) {
+    const due = ([...tx.first(keys.dues("task"), left).values()] as DueRecord[]).filter((one) => one.at <= lastEndDue(tx, at));
+    if (due.length === 0) return;
+    left -= due.length;
+    yield* due;
+  }
+}
+
+function removeTasks(app: Application, most: number, budget: Budget): void {
+  const { tx } = app;
+  const wasForgetting = tx.meta().oldestTask === 0;
+  if (wasForgetting) forgetSomeUsers(app, budget);
+  if (wasForgetting) forgetSome(app, budget);
+  const begun = removalOf(tx);
+  let left = begun && removeSome(app, begun, budget);
+  for (const due of left === undefined && budget.records > 0 ? dueTasks(app, most) : []) {
+    tx.remove(keys.due("task", due.at, due.id));
+    budget.records -= TASK_RECORDS;
+    const task = tx.task(due.id);
+    if (task !== undefined && isKeptByChat(tx, task)) unlistEnd(app, task.id, due.at);
+    else left = task && removeSome(app, beginRemoval(app, task), budget);
+    if (left !== undefined || budget.records <= 0) break;
+  }
+  if (left !== undefined) tx.put(keys.removal, left);
+  else if (begun !== undefined) tx.remove(keys.removal);
+  const isForgetting = wasForgetting && (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0 || isForgettingUsers(tx));
+  const [oldest] = [...tx.first(keys.dues("task"), 1).values()] as DueRecord[];
+  const { isRemoving: _, ...meta } = tx.meta();
+  tx.put(keys.meta, {
+    ...meta,
+    oldestTask: isForgetting ? 0 : (oldest?.at ?? null),
+    ...(left === undefined ? {} : { isRemoving: true }),
+  });
+}

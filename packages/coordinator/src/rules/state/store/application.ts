@@ -1,0 +1,145 @@
+/**
+ * The context in which one command is applied: the transaction, log time, the command's number, and the resulting events. Events inform the leader
+ * and listeners; they are not needed to rebuild the state.
+ */
+import { type Assignment, type CommandResult, type EndStatus, limits, type Refusal, type TranscriptEvent } from "@triad/protocol";
+import { appendEvent } from "../../transcript/transcript.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, TaskEventRecord, TaskRecord } from "../records/records.ts";
+import { addTaskEvent } from "../records/task-events.ts";
+import { type MaybeStored, releaseBody, retainBody } from "./bodies.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** SHA-256 as lower-case hex. Injected, so that core needs no library. */
+export type Sha256 = (bytes: Uint8Array) => string;
+
+export type StateEvent =
+  | { readonly kind: "routed"; readonly pick: Assignment; readonly fence: number; readonly attempt: number; readonly start: number }
+  /** `task` is only set if the step now waits for others. */
+  | { readonly kind: "voided"; readonly task?: string; readonly worker: string; readonly fence: number }
+  | { readonly kind: "waiting"; readonly task: string }
+  | { readonly kind: "taskEvent"; readonly task: string; readonly record: TaskEventRecord }
+  | { readonly kind: "taskEnded"; readonly task: string; readonly status: EndStatus }
+  | {
+      readonly kind: "attempt";
+      readonly agent: string;
+      readonly outcome: "committed" | "failed" | "lost" | "fenced";
+      readonly serviceMs: number;
+    }
+  | { readonly kind: "handoff" }
+  | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
+  /** Until level 1. */
+  | { readonly kind: "negotiated"; readonly agreement: number; readonly rejected: string | null; readonly secantSquare: number }
+  | {
+      readonly kind: "journal";
+      /** Absent at released feature levels. */
+      readonly task?: string;
+      readonly outcome: "intended" | "done" | "failed" | "doubt" | "asked" | "resolved";
+    }
+  /** A record refers to these chunks now. Coordinators that lack one fetch it from the others. */
+  | { readonly kind: "referred"; readonly chunks: readonly string[] }
+  | { readonly kind: "team" }
+  /** A space has other limits. From level 3 on. */
+  | { readonly kind: "limits" }
+  | { readonly kind: "webhook"; readonly space: string }
+  /** A new version of the team failed, and the previous one is active again. */
+  | { readonly kind: "takenBack"; readonly version: string; readonly reason: string }
+  /** A task was rated, or one of its scores has its result. */
+  | { readonly kind: "scored"; readonly task: string; readonly name: string; readonly score: number | null; readonly hasFailed: boolean }
+  | { readonly kind: "variantStopped"; readonly agent: string; readonly variant: string; readonly reason: string }
+  | { readonly kind: "worker"; readonly worker: string };
+
+export class Application {
+  readonly tx: Transaction;
+  /** The command's log time, in milliseconds since the epoch. */
+  readonly at: number;
+  /** The command's number in the log. */
+  readonly seq: number;
+  readonly sha256: Sha256;
+  readonly events: StateEvent[] = [];
+  /** True if the leader rehearses the command on a copy that it discards. Then everything that neither its answer nor its routing reads is skipped. */
+  readonly rehearsal: boolean;
+  /** Ended tasks and finished steps. After the command, their callers are told, and calls that nobody waits for any more are cancelled. */
+  readonly over: { readonly task: string; readonly step?: number }[] = [];
+  /** Tasks that have begun to undo a step. After the command, a person is asked if its agent is gone. */
+  readonly undoing: string[] = [];
+  /** Ended tasks with their last events. After the command, they are scored. */
+  readonly ended: { readonly task: string; readonly sees: number }[] = [];
+  /** The tasks that were written and may rest now, or no longer. See resting.ts. */
+  readonly mayRest: string[] = [];
+  private assigned = 0;
+
+  constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {
+    this.rehearsal = rehearsal;
+    this.tx = tx;
+    this.at = at;
+    this.seq = seq;
+    this.sha256 = sha256;
+  }
+
+  /** The next fence of this command. Fences are unique over all tasks and members. */
+  nextFence(): number {
+    return this.seq * limits.FENCE_STRIDE + this.assigned++;
+  }
+
+  emit(event: StateEvent): void {
+    this.events.push(event);
+  }
+
+  putTask(task: TaskRecord): void {
+    this.tx.put(keys.task(task.id), task);
+    const isParked = task.step?.members.some(({ state }) => state === "parked") === true;
+    if ((isParked || task.rests !== undefined || task.startAt !== undefined) && this.mayRest.at(-1) !== task.id) this.mayRest.push(task.id);
+  }
+
+  putConversation(conversation: ConversationRecord): void {
+    this.tx.put(keys.conversation(conversation.id), conversation);
+  }
+
+  /** Call this when a record that contains this text is written. */
+  retain(body: MaybeStored): void {
+    const chunks = retainBody(this.tx, body);
+    if (chunks.length > 0) this.emit({ kind: "referred", chunks });
+  }
+
+  /** Call this when a record that contained this text is removed. */
+  release(body: MaybeStored): void {
+    releaseBody(this.tx, body);
+  }
+
+  /** Appends to the hash-chained transcript. Returns the conversation with its new root. */
+  append(conversation: ConversationRecord, event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">): ConversationRecord {
+    if (this.rehearsal) return conversation;
+    const appended = appendEvent({ root: conversation.root, seq: conversation.events }, { ...event, at: this.at }, this.sha256);
+    this.tx.put(keys.event(conversation.id, appended.seq), appended);
+    this.retain(appended.body);
+    return { ...conversation, root: appended.id, events: appended.seq };
+  }
+
+  /** Records a numbered event for clients. Returns the task with its new event count. */
+  tell(task: TaskRecord, event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">): TaskRecord {
+    if (this.rehearsal || task.scores !== undefined) return task;
+    const n = task.events + 1;
+    const record: TaskEventRecord = {
+      step: 0,
+      member: 0,
+      agent: "",
+      worker: "",
+      attempt: 0,
+      fence: 0,
+      text: "",
+      ...event,
+      n,
+      at: this.at,
+    };
+    addTaskEvent(this.tx, task.id, record);
+    this.emit({ kind: "taskEvent", task: task.id, record });
+    return { ...task, events: n };
+  }
+}
+
+export const ok: CommandResult = { outcome: "ok" };
+
+export function refused(code: string, message: string, details?: unknown): CommandResult {
+  return details === undefined ? { outcome: "refused", code, message } : { outcome: "refused", code, message, details };
+}

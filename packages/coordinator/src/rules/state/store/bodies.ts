@@ -1,0 +1,49 @@
+/**
+ * Counts how many records refer to each stored chunk. A record retains its text's chunks when it is first written, and releases them when it is
+ * removed. A chunk without references has no record, and coordinators remove their copies (docs/internals/state.md, Large outputs).
+ *
+ * Steps, partial answers and transcript events count as references. A task's own output does not: it is the same text as that of its last step, and
+ * is removed with it.
+ */
+import type { Body, StoredBody } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** A text that may be missing, or stored inline. */
+export type MaybeStored = Body | StoredBody | null | undefined;
+
+/** Call this when a record with this text is written. Returns the chunks that it refers to. */
+export function retainBody(tx: Transaction, body: MaybeStored): readonly string[] {
+  const chunks = chunksOf(body);
+  for (const hash of chunks) {
+    const before = tx.chunk(hash);
+    tx.put(keys.chunk(hash), { ...before, uses: (before?.uses ?? 0) + 1 });
+  }
+  return chunks;
+}
+
+/** Call this when a record with this text is removed. */
+export function releaseBody(tx: Transaction, body: MaybeStored): void {
+  for (const hash of chunksOf(body)) {
+    const before = tx.chunk(hash);
+    const uses = (before?.uses ?? 0) - 1;
+    if (uses > 0) tx.put(keys.chunk(hash), { ...before, uses });
+    else tx.remove(keys.chunk(hash));
+  }
+}
+
+function chunksOf(body: MaybeStored): readonly string[] {
+  return typeof body === "object" && body !== null ? [...new Set(body.chunks)] : [];
+}
+
+/** The transcript's form of a text: the text itself, or its beginning and a reference to the rest. */
+export function eventText(body: Body): { readonly text: string; readonly body?: StoredBody } {
+  if (typeof body === "string") return { text: body };
+  const { head, ref, bytes, chunks } = body;
+  return { text: head, body: { ref, bytes, chunks } };
+}
+
+/** The value by which two answers are compared: the text itself, or the hash of a stored text. */
+export function answerText(body: Body): string {
+  return typeof body === "string" ? body : `stored ${body.ref}`;
+}

@@ -1,0 +1,32 @@
+/** Says whether messages are checked, and how far the check of a task has come. message-check.ts has the rules. */
+import { CHECK_STEP } from "@triad/protocol";
+import type { TaskRecord, WorkerRecord } from "../records/records.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** A worker of the previous release would take a check for a step of the agent. */
+export const canCheck = ({ checksMessages }: WorkerRecord): boolean => checksMessages !== undefined;
+
+/** Whether the team has guardrails for messages. While no worker is up, the latest one tells. */
+export function checksMessages(tx: StateReader): boolean {
+  const workers = tx.workers();
+  if (!workers.some((worker) => worker.checksMessages === true)) return false;
+  const up = workers.filter(({ state }) => state === "up");
+  const telling = up.length > 0 ? up : workers.toSorted((a, b) => b.token - a.token).slice(0, 1);
+  return telling.some((worker) => worker.checksMessages === true);
+}
+
+/** Whether the open step runs the guardrails, or undoes their calls. */
+export const isInCheck = ({ step }: TaskRecord): boolean => step?.n === CHECK_STEP;
+
+/** Whether no guardrail has passed the message, although one must. */
+export const isUnchecked = ({ check }: TaskRecord): boolean => check?.state === "open";
+
+/** Whether the message has a check, and is not in the conversation. */
+export const isOutside = ({ check }: TaskRecord): boolean => check !== undefined && check.state !== "entered";
+
+/** Whether the task has ended, and no agent has heard its message. */
+export const isUnheard = (task: TaskRecord): boolean => task.refusal === "input" || (task.phase === "ended" && isOutside(task));
+
+/** The journals that belong to a step. Views show the calls of the check with those of the first step. */
+export const journalsOf = ({ check }: TaskRecord, step: number): readonly number[] =>
+  step === 1 && check !== undefined ? [CHECK_STEP, step] : [step];

@@ -1,0 +1,37 @@
+/** Records that end at a time of their own: uploads, files that no task has taken, what is remembered of users, and stored chats. A `record` is only removed, and its id is its key. */
+
+import { keys } from "../records/keys.ts";
+import type { DueRecord } from "../records/records.ts";
+import type { Application } from "./application.ts";
+
+export type Expiring = "upload" | "file" | "user" | "chat" | "record";
+
+export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: number): void {
+  tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });
+  const meta = tx.meta();
+  if (meta.nextExpiry === undefined || at < meta.nextExpiry) tx.put(keys.meta, { ...meta, nextExpiry: at });
+}
+
+export function unlistExpiry({ tx }: Application, kind: Expiring, id: string, at: number | undefined): void {
+  if (at !== undefined) tx.remove(keys.due("own", at, `${kind} ${id}`));
+}
+
+/** Ends at most `budget` of those that are due. */
+export function sweepExpiries(
+  app: Application,
+  budget: number,
+  expire: Readonly<Record<Expiring, (app: Application, id: string) => void>>,
+): void {
+  const { tx } = app;
+  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > app.at) return;
+  for (const [key, record] of tx.first(keys.dues("own"), budget)) {
+    const { at, id } = record as DueRecord;
+    if (at > app.at) break;
+    tx.remove(key);
+    const gap = id.indexOf(" ");
+    expire[id.slice(0, gap) as Expiring](app, id.slice(gap + 1));
+  }
+  const [next] = tx.first(keys.dues("own"), 1).values();
+  const { nextExpiry: _, ...meta } = tx.meta();
+  tx.put(keys.meta, next === undefined ? meta : { ...meta, nextExpiry: (next as DueRecord).at });
+}

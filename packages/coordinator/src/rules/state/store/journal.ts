@@ -1,0 +1,152 @@
+/**
+ * Reads the journal of a step's effects and failed attempts, and removes it together with its task. It is kept after the step has ended, so that
+ * people can see what the step did. effects.ts and steps.ts write it.
+ */
+
+import { type DispatchBody, isSleep, type JournalEntry, limits, type OpenEffect, SEQS_APART, seqOfOthers } from "@triad/protocol";
+import { asksAnew } from "../../released/older-levels.ts";
+import { keys } from "../records/keys.ts";
+import type { EffectRecord, JournalRecord, Member, OpenStep } from "../records/records.ts";
+import type { Application } from "./application.ts";
+import { releaseRequest } from "./sent-texts.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** One member's part of a step. */
+export interface Place {
+  readonly task: string;
+  readonly step: number;
+  readonly member: number;
+}
+
+const EMPTY: JournalRecord = { count: 0, bytes: 0 };
+
+export function journalOf(tx: StateReader, { task, step, member }: Place): JournalRecord {
+  return tx.journal(task, step, member) ?? EMPTY;
+}
+
+export function putJournal(app: Application, { task, step, member }: Place, journal: JournalRecord): void {
+  app.tx.put(keys.journal(task, step, member), journal);
+}
+
+interface Asked {
+  readonly member: Member;
+  readonly effect: EffectRecord;
+}
+
+/** What a person must answer, so that the step can go on. */
+export function questions(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
+  return asked(tx, task, step).filter(({ effect }) => !isSleep(effect));
+}
+
+/** The open questions of a step, and its sleeps. */
+export function asked(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
+  const states = asksAnew(tx.level()) ? ["parked"] : ["parked", "waiting", "assigned"];
+  return step.members.flatMap((member) => {
+    const open = states.includes(member.state) ? tx.effects(task, step.n, member.member) : [];
+    return open.flatMap((effect) => (effect.state === "asked" ? [{ member, effect }] : []));
+  });
+}
+
+export interface KnownEffects {
+  /** In the order in which the step's code gets them. */
+  readonly effects: readonly JournalEntry[];
+  readonly openEffects: readonly OpenEffect[];
+  readonly undos?: NonNullable<DispatchBody["undos"]>;
+}
+
+const NOTHING_KNOWN: KnownEffects = { effects: [], openEffects: [] };
+
+/** Whether the effect has a result that the latest start of the step was not sent. */
+export function isNews({ outcome, seq = 0 }: EffectRecord, { start }: Member): boolean {
+  return outcome !== null && seq > seqOfOthers(start);
+}
+
+/** The number of the next result. @param from `seqOfOwn` or `seqOfOthers` of the latest start */
+export function nextSeq(tx: StateReader, { task, step, member }: Place, from: number): number {
+  const used = tx.effects(task, step, member).flatMap(({ seq = 0 }) => (seq > from && seq < from + SEQS_APART ? [seq] : []));
+  return Math.max(from, ...used) + 1;
+}
+
+/** The results of earlier starts, for a new start of the step. The first start has none. */
+export function journalFor(tx: StateReader, task: string, step: number, member: Member): KnownEffects {
+  if (member.start <= 1) return NOTHING_KNOWN;
+  const effects: EffectRecord[] = [];
+  const openEffects: OpenEffect[] = [];
+  const { count, undos } = journalOf(tx, { task, step, member: member.member });
+  for (const effect of tx.effects(task, step, member.member)) {
+    // No start needs these. But workers of the previous release number their effects by what they are sent.
+    if (effect.undoes === "over" && count > limits.EFFECTS_MAX) continue;
+    if (effect.outcome !== null && !isNews(effect, member)) effects.push(effect);
+    else {
+      const isOpen = isUnderWay(tx, effect);
+      const { until } = isOpen && isSleep(effect) ? effect : {};
+      openEffects.push({
+        ...foundIn(effect),
+        ...(isOpen ? { isOpen } : {}),
+        ...(until === undefined ? {} : { until }),
+      });
+    }
+  }
+  return {
+    effects: effects.sort(byOrder).map(entryOf),
+    openEffects,
+    ...(undos === undefined ? {} : { undos: { last: count, count: undos } }),
+  };
+}
+
+function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
+  const { n, name, inputDigest, attempt, like, after, question, doubt, round, call } = effect;
+  const isAsked = question !== null && !isSleep(effect);
+  return {
+    ...{ n, name, inputDigest, attempt },
+    ...(effect.kind === undefined ? {} : { kind: effect.kind }),
+    ...(like === undefined ? {} : { like }),
+    ...(after === undefined ? {} : { after }),
+    ...(effect.undo === true && effect.undone !== true ? { undo: true } : {}),
+    ...(doubt === undefined || effect.undone === true ? {} : { doubt }),
+    ...(round === 0 ? {} : { round }),
+    ...(call === undefined ? {} : { call }),
+    ...(isAsked ? { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) } : {}),
+  };
+}
+
+/** A result that is news belongs to a call that is open for this start. Questions of level 1 are asked again by every start. */
+function isUnderWay(tx: StateReader, { state, question, after, outcome, call }: EffectRecord): boolean {
+  if (call !== undefined) return outcome !== null || (tx.task(call)?.phase ?? "ended") !== "ended";
+  return after !== undefined && question !== null && (outcome !== null || state === "asked");
+}
+
+function entryOf(effect: EffectRecord): JournalEntry {
+  const { outcome, again, seq, call, question, endedAt } = effect;
+  if (outcome === null) throw new Error(`effect ${effect.n} has no outcome`);
+  const at = effect.at ?? (call === undefined && question === null ? undefined : endedAt);
+  return {
+    ...foundIn(effect),
+    outcome,
+    ...(again === undefined ? {} : { again }),
+    ...(seq === undefined ? {} : { seq }),
+    ...(at === undefined ? {} : { at }),
+  };
+}
+
+/** Results of level 1 have no `seq`. They came before those that have one. */
+function byOrder(a: EffectRecord, b: EffectRecord): number {
+  return (a.seq ?? 0) - (b.seq ?? 0) || (a.endedAt ?? 0) - (b.endedAt ?? 0) || a.n - b.n;
+}
+
+/** Returns the effects that it had. */
+export function removeJournal(app: Application, place: Place): readonly EffectRecord[] {
+  const { task, step, member } = place;
+  const journal = app.tx.journal(task, step, member);
+  if (journal === undefined) return [];
+  const effects = app.tx.effects(task, step, member);
+  for (const effect of effects) {
+    const { n, outcome } = effect;
+    releaseRequest(app, effect);
+    if (outcome?.kind === "returned") app.release(outcome.body);
+    app.tx.remove(keys.effect(task, step, member, n));
+  }
+  for (let k = 1; k <= (journal.failures ?? 0); k++) app.tx.remove(keys.failure(task, step, member, k));
+  app.tx.remove(keys.journal(task, step, member));
+  return effects;
+}

@@ -1,0 +1,110 @@
+/**
+ * The outboxes of the webhooks, one for each space. Their messages say what tasks wait for, and how they end. The leader sends them (protocols/webhooks). They are
+ * numbered, and each address has the number of the next one that it still needs. Nothing is kept while there is no address. Tasks that agents called are not among
+ * them: their questions are told to the task that was opened from outside.
+ *
+ * The outbox of the space "" also lists the cluster's addresses, which get the messages of all spaces, and those about stopped variants.
+ */
+import { type CommandResult, limits, type NoticesSent, type SetNoticeAddresses, type SetSpaceWebhook, spaceOf } from "@triad/protocol";
+import { spaceAt } from "../accounts/spaces.ts";
+import { keys } from "../records/keys.ts";
+import { type OutboxMessageRecord, type OutboxRecord, OWN_ADDRESS } from "../records/outbox-records.ts";
+import type { TaskEventRecord } from "../records/records.ts";
+import { type Application, ok } from "./application.ts";
+import { questions } from "./journal.ts";
+import type { StateReader } from "./state-reader.ts";
+import type { Transaction } from "./transaction.ts";
+
+const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set(["waiting", "completed", "failed", "cancelled", "expired"]);
+const EMPTY: OutboxRecord = { first: 1, next: 1, addresses: {} };
+
+/** For all events of the command. */
+export function fillOutbox({ tx, events, at }: Application): void {
+  for (const event of events) {
+    if (event.kind === "variantStopped")
+      addToOutbox(tx, { stopped: { agent: event.agent, variant: event.variant, reason: event.reason }, at });
+    if (event.kind !== "taskEvent" || !EVENTS.has(event.record.event)) continue;
+    const { n, event: name } = event.record;
+    const task = tx.task(event.task);
+    if (task === undefined || task.parent !== undefined || !addToOutbox(tx, { task: task.id, event: n })) continue;
+    // After the other events, a task stays as it is.
+    if (name !== "waiting" && name !== "failed") continue;
+    const open = task.step === null ? [] : questions(tx, task.id, task.step);
+    tx.put(keys.told(task.id, n), { task, asked: open.map(({ member, effect }) => [member.member, effect.n] as const) });
+  }
+}
+
+function addressesOf(tx: StateReader, space: string): readonly string[] {
+  const all = Object.keys(tx.outbox()?.addresses ?? {});
+  return space === "" || tx.webhook(space) === undefined ? all : [...all, OWN_ADDRESS];
+}
+
+/** A new address gets what happens from now on. */
+function withAddresses({ first, next, addresses }: OutboxRecord, wanted: readonly string[]): OutboxRecord {
+  return { first, next, addresses: Object.fromEntries(wanted.map((address) => [address, addresses[address] ?? next])) };
+}
+
+/** Returns false if nobody is to be told. */
+function addToOutbox(tx: Transaction, message: OutboxMessageRecord): boolean {
+  const space = "task" in message ? spaceOf(message.task) : "";
+  const addresses = addressesOf(tx, space);
+  if (addresses.length === 0) return false;
+  const outbox = withAddresses(tx.outbox(space) ?? EMPTY, addresses);
+  tx.put(keys.outboxMessage(outbox.next, space), message);
+  putOutbox(tx, space, { ...outbox, next: outbox.next + 1 });
+  return true;
+}
+
+export function setNoticeAddresses({ tx }: Application, { addresses }: SetNoticeAddresses): CommandResult {
+  putOutbox(tx, "", withAddresses(tx.outbox() ?? EMPTY, addresses));
+  if (addresses.length === 0) tx.remove(keys.outboxOf(""));
+  for (const key of tx.list(keys.spaceOutboxes).keys()) followAddresses(tx, key.slice(keys.spaceOutboxes.length));
+  return ok;
+}
+
+export function setSpaceWebhook(app: Application, { space, webhook }: SetSpaceWebhook): CommandResult {
+  const { tx } = app;
+  const before = tx.webhook(space);
+  if (before?.url === webhook?.url && before?.secret === webhook?.secret) return { outcome: "duplicate" };
+  const isRotated = before !== undefined && before.secret !== webhook?.secret;
+  const old = isRotated ? { secret: before.secret, until: app.at + limits.OLD_SECRET_MS } : before?.old;
+  if (webhook === undefined) tx.remove(keys.webhook(space));
+  else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
+  // So that the list of spaces has it.
+  tx.put(keys.space(space), spaceAt(tx, space, app.at));
+  followAddresses(tx, space);
+  app.emit({ kind: "webhook", space });
+  return ok;
+}
+
+function followAddresses(tx: Transaction, space: string): void {
+  const outbox = tx.outbox(space);
+  if (outbox !== undefined) putOutbox(tx, space, withAddresses(outbox, addressesOf(tx, space)));
+}
+
+export function noticesSent({ tx }: Application, { address, next, space = "" }: NoticesSent): CommandResult {
+  const outbox = tx.outbox(space);
+  const before = outbox?.addresses[address];
+  if (outbox === undefined || before === undefined || before >= next) return { outcome: "duplicate" };
+  putOutbox(tx, space, { ...outbox, addresses: { ...outbox.addresses, [address]: Math.min(next, outbox.next) } });
+  return ok;
+}
+
+/** Removes the messages that no address needs any more, and the oldest ones above the limit. */
+function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
+  const needed = Math.min(outbox.next, ...Object.values(outbox.addresses));
+  const first = Math.max(outbox.first, needed, outbox.next - limits.NOTICES_KEPT);
+  for (let n = outbox.first; n < first; n++) {
+    const message = tx.outboxMessage(n, space);
+    const told = message !== undefined && "task" in message ? keys.told(message.task, message.event) : undefined;
+    if (told !== undefined && tx.get(told) !== undefined) tx.remove(told);
+    tx.remove(keys.outboxMessage(n, space));
+  }
+  tx.put(keys.outboxOf(space), { ...outbox, first });
+}
+
+/** No copy of a task outlives the task. */
+export function forgetTold(tx: Transaction, task: string): void {
+  const { first, next } = tx.outbox(spaceOf(task)) ?? EMPTY;
+  if (first < next) for (const key of tx.list(keys.allTold(task)).keys()) tx.remove(key);
+}

@@ -1,0 +1,30 @@
+/** Keeps the encrypted `runtimeContext` of a task until the task ends. Only dispatches read it. From level 4 on. */
+import type { CommandResult } from "@triad/protocol";
+import type { SealedRecord } from "../records/input-records.ts";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import type { Application } from "./application.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** An answer or a retry replaces the context of its task. A message may have answered the question of an earlier one. */
+export function withContext(
+  { tx }: Application,
+  { task, context }: { readonly task: string; readonly context?: string },
+  result: CommandResult,
+): CommandResult {
+  const id = result.task ?? task;
+  if (context !== undefined && result.outcome === "ok" && (tx.task(id)?.phase ?? "ended") !== "ended")
+    tx.put(keys.runtimeContext(id), { sealed: context });
+  return result;
+}
+
+export function removeContext({ tx }: Application, task: string): void {
+  if (tx.get(keys.runtimeContext(task)) !== undefined) tx.remove(keys.runtimeContext(task));
+}
+
+/** A called task without one of its own has that of its caller. */
+export function contextOf(tx: StateReader, { id, parent }: TaskRecord): string | undefined {
+  const own = (tx.get(keys.runtimeContext(id)) as SealedRecord | undefined)?.sealed;
+  const caller = own !== undefined || parent === undefined ? undefined : tx.task(parent.task);
+  return caller === undefined ? own : contextOf(tx, caller);
+}

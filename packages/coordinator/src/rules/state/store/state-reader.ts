@@ -1,0 +1,179 @@
+/** Reads the state at one applied index. */
+
+import { limits, type TranscriptEvent } from "@triad/protocol";
+import type { AccessKeyRecord, SpaceRecord } from "../records/access-records.ts";
+import { keys } from "../records/keys.ts";
+import type { OutboxMessageRecord, OutboxRecord, WebhookRecord } from "../records/outbox-records.ts";
+import {
+  type AgentRecord,
+  type ChunkRecord,
+  type ConfigRecord,
+  type ContextRecord,
+  type ConversationRecord,
+  type ConversationTaskRecord,
+  type EffectRecord,
+  type FailureRecord,
+  INITIAL_META,
+  type InputRecord,
+  type JournalRecord,
+  type LevelRecord,
+  type MetaRecord,
+  type PartialRecord,
+  type ScheduleRecord,
+  type StateRecord,
+  type StepRecord,
+  type TaskEventRecord,
+  type TaskRecord,
+  type TeamRecord,
+  type WorkerRecord,
+} from "../records/records.ts";
+import type { KeyRecord, RequestRecord } from "../records/request-records.ts";
+import type { ConversationTrialRecord, OutcomeRecord, VersionScoresRecord } from "../records/score-records.ts";
+import { wholeEffect } from "../records/shared-texts.ts";
+import { readStep } from "../records/step-pages.ts";
+import { readTaskEvent } from "../records/task-events.ts";
+import type { RolloutRecord, VersionAgentRecord, VersionRecord } from "../records/version-records.ts";
+
+/** Synchronous, consistent reads of the state at one applied index. */
+export interface StateSource {
+  get(key: string): StateRecord | undefined;
+  /** All records under a prefix, in key order. */
+  list(prefix: string): ReadonlyMap<string, StateRecord>;
+  /** The first `limit` records under a prefix, in key order. @param after only those with a greater key */
+  first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord>;
+}
+
+function sourceOf(sources: NonNullable<ConversationRecord["sources"]>, seq: number): readonly [string, number] | undefined {
+  return sources[sources.findLastIndex(([, events]) => events < seq) + 1];
+}
+
+/** Typed reads. A key's prefix determines its record's type, so all casts are here. */
+export abstract class StateReader implements StateSource {
+  abstract get(key: string): StateRecord | undefined;
+  abstract list(prefix: string): ReadonlyMap<string, StateRecord>;
+  abstract first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord>;
+
+  meta(): MetaRecord {
+    return (this.get(keys.meta) as MetaRecord | undefined) ?? INITIAL_META;
+  }
+  config(): ConfigRecord {
+    const record = this.get(keys.config) as ConfigRecord | undefined;
+    return record ?? { retentionMs: limits.RETENTION_MS_DEFAULT, keyTtlMs: limits.KEY_TTL_MS_DEFAULT };
+  }
+  team(): TeamRecord | undefined {
+    return this.get(keys.team) as TeamRecord | undefined;
+  }
+  agent(name: string): AgentRecord | undefined {
+    return this.get(keys.agent(name)) as AgentRecord | undefined;
+  }
+  rollout(): RolloutRecord | undefined {
+    return this.get(keys.rollout) as RolloutRecord | undefined;
+  }
+  version(id: string): VersionRecord | undefined {
+    return this.get(keys.version(id)) as VersionRecord | undefined;
+  }
+  versionAgent(version: string, name: string): VersionAgentRecord | undefined {
+    return this.get(keys.versionAgent(version, name)) as VersionAgentRecord | undefined;
+  }
+  versions(): readonly VersionRecord[] {
+    return [...this.list(keys.versions).values()] as VersionRecord[];
+  }
+  worker(id: string): WorkerRecord | undefined {
+    return this.get(keys.worker(id)) as WorkerRecord | undefined;
+  }
+  workers(): readonly WorkerRecord[] {
+    return [...this.list(keys.workers).values()] as WorkerRecord[];
+  }
+  accessKey(digest: string): AccessKeyRecord | undefined {
+    return this.get(keys.accessKey(digest)) as AccessKeyRecord | undefined;
+  }
+  accessKeys(): readonly AccessKeyRecord[] {
+    return [...this.list(keys.accessKeys).values()] as AccessKeyRecord[];
+  }
+  webhook(space: string): WebhookRecord | undefined {
+    return this.get(keys.webhook(space)) as WebhookRecord | undefined;
+  }
+  outbox(space = ""): OutboxRecord | undefined {
+    return this.get(keys.outboxOf(space)) as OutboxRecord | undefined;
+  }
+  outboxMessage(n: number, space = ""): OutboxMessageRecord | undefined {
+    return this.get(keys.outboxMessage(n, space)) as OutboxMessageRecord | undefined;
+  }
+  space(name: string): SpaceRecord | undefined {
+    return this.get(keys.space(name)) as SpaceRecord | undefined;
+  }
+  schedule(id: string): ScheduleRecord | undefined {
+    return this.get(keys.schedule(id)) as ScheduleRecord | undefined;
+  }
+  idempotency(key: string): KeyRecord | undefined {
+    return this.get(keys.idempotency(key)) as KeyRecord | undefined;
+  }
+  request(digest: string): RequestRecord | undefined {
+    return this.get(keys.request(digest)) as RequestRecord | undefined;
+  }
+  task(id: string): TaskRecord | undefined {
+    return this.get(keys.task(id)) as TaskRecord | undefined;
+  }
+  input(task: string): InputRecord | undefined {
+    return this.get(keys.input(task)) as InputRecord | undefined;
+  }
+  step(task: string, n: number): StepRecord | undefined {
+    // A retry that goes back removes the next step, and leaves later ones behind (undo.ts).
+    return n > 1 && n > (this.task(task)?.steps ?? n) + 1 ? undefined : readStep(this, task, n);
+  }
+  partial(task: string, step: number, member: number): PartialRecord | undefined {
+    return this.get(keys.partial(task, step, member)) as PartialRecord | undefined;
+  }
+  effect(task: string, step: number, member: number, n: number): EffectRecord | undefined {
+    const record = this.get(keys.effect(task, step, member, n)) as EffectRecord | undefined;
+    return record && wholeEffect(this, record);
+  }
+  effects(task: string, step: number, member: number): readonly EffectRecord[] {
+    // Most steps call nothing external, so a single lookup is enough for them.
+    const { count = 0 } = this.journal(task, step, member) ?? {};
+    // A list searches through all that the task has written or removed recently. It is needed only if a number was left out.
+    const numbered = Array.from({ length: count }, (_, i) => this.get(keys.effect(task, step, member, i + 1)));
+    const records = numbered.includes(undefined) ? [...this.list(keys.effects(task, step, member)).values()] : numbered;
+    return records.map((record) => wholeEffect(this, record as EffectRecord));
+  }
+  journal(task: string, step: number, member: number): JournalRecord | undefined {
+    return this.get(keys.journal(task, step, member)) as JournalRecord | undefined;
+  }
+  conversation(id: string): ConversationRecord | undefined {
+    return this.get(keys.conversation(id)) as ConversationRecord | undefined;
+  }
+  outcome(task: string): OutcomeRecord | undefined {
+    return this.get(keys.outcome(task)) as OutcomeRecord | undefined;
+  }
+  conversationTrial(conversation: string): ConversationTrialRecord | undefined {
+    return this.get(keys.conversationTrial(conversation)) as ConversationTrialRecord | undefined;
+  }
+  versionScores(version: string): VersionScoresRecord | undefined {
+    return this.get(keys.versionScores(version)) as VersionScoresRecord | undefined;
+  }
+  chunk(hash: string): ChunkRecord | undefined {
+    return this.get(keys.chunk(hash)) as ChunkRecord | undefined;
+  }
+  context(conversation: string, agent: string): ContextRecord | undefined {
+    return this.get(keys.context(conversation, agent)) as ContextRecord | undefined;
+  }
+  conversationTasks(conversation: string): readonly ConversationTaskRecord[] {
+    return [...this.list(keys.conversationTasks(conversation)).values()] as ConversationTaskRecord[];
+  }
+  taskEvent(task: string, n: number): TaskEventRecord | undefined {
+    return readTaskEvent(this, task, n);
+  }
+  failure(task: string, step: number, member: number, k: number): FailureRecord | undefined {
+    return this.get(keys.failure(task, step, member, k)) as FailureRecord | undefined;
+  }
+  event(conversation: string, seq: number): TranscriptEvent | undefined {
+    const own = this.get(keys.event(conversation, seq));
+    // A branch of a chat shares its first events.
+    const [source] = (own === undefined ? sourceOf(this.conversation(conversation)?.sources ?? [], seq) : undefined) ?? [];
+    return (source === undefined ? own : this.get(keys.event(source, seq))) as TranscriptEvent | undefined;
+  }
+  /** The feature level. */
+  level(): number {
+    return (this.get(keys.level) as LevelRecord | undefined)?.level ?? 0;
+  }
+}

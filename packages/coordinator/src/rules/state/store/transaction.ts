@@ -1,0 +1,74 @@
+/**
+ * A view of the state for one command or one entry. Reads see the state below and the writes made here. Writes stay here until the caller takes them. The
+ * leader plans on a transaction that it discards. The underlying reader may be a cache, lmdb or a map in a test; all give the same answers at the
+ * same applied index.
+ */
+
+import { compareKeys, entriesAfter } from "../records/keys.ts";
+import type { StateRecord } from "../records/records.ts";
+import { GroupedMap } from "./grouped-map.ts";
+import { StateReader, type StateSource } from "./state-reader.ts";
+
+/** Key → new record, or undefined if it was removed. */
+export type Writes = ReadonlyMap<string, StateRecord | undefined>;
+
+export class Transaction extends StateReader {
+  private readonly base: StateSource;
+  private readonly changed = new GroupedMap<StateRecord | undefined>();
+  /** Whether `changed` may contain removed keys. If not, a single lookup is enough. */
+  private removes = false;
+
+  constructor(base: StateSource) {
+    super();
+    this.base = base;
+  }
+
+  get(key: string): StateRecord | undefined {
+    const own = this.changed.get(key);
+    if (own !== undefined || (this.removes && this.changed.has(key))) return own;
+    return this.base.get(key);
+  }
+
+  put(key: string, record: StateRecord): void {
+    this.changed.set(key, record);
+  }
+
+  remove(key: string): void {
+    this.removes = true;
+    this.changed.set(key, undefined);
+  }
+
+  list(prefix: string): ReadonlyMap<string, StateRecord> {
+    return this.overlay(this.changed.under(prefix), this.base.list(prefix));
+  }
+
+  first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
+    const mine = entriesAfter(this.changed.under(prefix), after);
+    let removed = 0;
+    for (const [, record] of mine) if (record === undefined) removed++;
+    const merged = this.overlay(mine, this.base.first(prefix, limit + removed, after));
+    return merged.size <= limit ? merged : new Map([...merged].slice(0, limit));
+  }
+
+  private overlay(
+    mine: readonly (readonly [string, StateRecord | undefined])[],
+    below: ReadonlyMap<string, StateRecord>,
+  ): ReadonlyMap<string, StateRecord> {
+    if (mine.length === 0) return below;
+    const merged = new Map(below);
+    let added = false;
+    for (const [key, record] of mine) {
+      if (record === undefined) merged.delete(key);
+      else {
+        added ||= !merged.has(key);
+        merged.set(key, record);
+      }
+    }
+    return added ? new Map([...merged].sort(([a], [b]) => compareKeys(a, b))) : merged;
+  }
+
+  /** All changes, in the order of first change. It is the same on every coordinator, because apply is deterministic. */
+  writes(): Writes {
+    return this.changed.entries;
+  }
+}

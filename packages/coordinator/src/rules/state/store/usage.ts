@@ -1,0 +1,35 @@
+/** Tokens and cost of a task's model calls. From level 1 on, each recorded answer contains its usage, so that failed steps count too. */
+
+import type { Usage } from "@triad/protocol";
+import type { OpenStep, TaskRecord } from "../records/records.ts";
+import { journalOf } from "./journal.ts";
+import type { StateReader } from "./state-reader.ts";
+
+export const NO_USAGE: Usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+
+export function added(a: Usage, b: Usage): Usage {
+  return { tokensIn: a.tokensIn + b.tokensIn, tokensOut: a.tokensOut + b.tokensOut, costUsd: a.costUsd + b.costUsd };
+}
+
+/** The usage of all members and attempts of a step, or undefined if no answer reports any. */
+export function paidInStep(tx: StateReader, task: string, step: OpenStep): Usage | undefined {
+  let sum: Usage | undefined;
+  for (const { member } of step.members) {
+    const { usage } = journalOf(tx, { task, step: step.n, member });
+    if (usage !== undefined) sum = added(sum ?? NO_USAGE, usage);
+  }
+  return sum;
+}
+
+export function charged(task: TaskRecord, used: Usage): TaskRecord {
+  const isNothing = used.tokensIn === 0 && used.tokensOut === 0 && used.costUsd === 0;
+  if (isNothing) return task;
+  const { usage = NO_USAGE, budget } = task;
+  const paid = { ...task, usage: added(usage, used) };
+  return budget === undefined ? paid : { ...paid, budget: { ...budget, spentUsd: Math.max(0, budget.spentUsd + used.costUsd) } };
+}
+
+/** Takes a step's usage back, because the step continues. It is counted again when the step ends. */
+export function refunded(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
+  return charged(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
+}

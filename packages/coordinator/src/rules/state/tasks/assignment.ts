@@ -1,0 +1,139 @@
+/** Assigns steps to workers, and takes assignments away. Fences are created only here. */
+
+import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
+import { waitsForMoney } from "../accounts/spaces.ts";
+import { pinStart } from "../conversations/pinned-view.ts";
+import { pinUserFacts } from "../conversations/user-facts.ts";
+import { variantFor } from "../learning/draws.ts";
+import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { isInCheck } from "../store/check-state.ts";
+
+/** A member that waits for its first assignment. */
+export function newMember(member: number, agent: string | null): Member {
+  return {
+    member,
+    agent,
+    state: "waiting",
+    attempt: 1,
+    start: 0,
+    retryAt: 0,
+    alone: false,
+    fence: 0,
+    worker: "",
+    workerToken: 0,
+    assignedAt: 0,
+    requires: {},
+    routing: null,
+    voteWeight: 0,
+    because: "new",
+    error: null,
+  };
+}
+
+/** Creates a step with one member, or as many as the ensemble has. */
+export function newStep(n: number, requires: Requirements | null, named: string | null, members: number): OpenStep {
+  return { n, requires, named, members: Array.from({ length: members }, (_, i) => newMember(i, named)) };
+}
+
+/** The number of members in a step of this task. */
+export function membersOf(task: TaskRecord): number {
+  return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
+}
+
+export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
+  const step = task.step;
+  if (step === null) return task;
+  return { ...task, step: { ...step, members: step.members.map((m) => (m.member === changed.member ? changed : m)) } };
+}
+
+function holds(worker: WorkerRecord | undefined, token: number): boolean {
+  return worker !== undefined && worker.state === "up" && worker.token === token;
+}
+
+/**
+ * Assigns the leader's picks to the waiting members of the task's open step. A pick that no longer fits is skipped: one for another step, a worker
+ * whose token is void, or an agent other than the one the member is reserved for. The member keeps waiting, and the leader assigns it again.
+ */
+export function assignPicks(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskRecord {
+  let current = task;
+  for (const pick of picks) {
+    if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
+    const member = current.step.members[pick.member];
+    if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
+    if (member.agent !== null && member.agent !== pick.agent) continue;
+    // The leader made the pick before the last calls were counted.
+    if (waitsForMoney(app.tx, current, app.at)) break;
+    if (app.tx.agent(pick.agent) === undefined || !holds(app.tx.worker(pick.worker), pick.workerToken)) continue;
+    if (current.step.members.some((other) => other.member !== member.member && other.agent === pick.agent)) continue;
+    current = assignOne(app, pinUserFacts(app, current, pick.worker), member, pick);
+  }
+  if (current.step?.members.some((member) => member.state === "waiting")) app.emit({ kind: "waiting", task: current.id });
+  return current;
+}
+
+function assignOne(app: Application, task: TaskRecord, member: Member, pick: Assignment): TaskRecord {
+  const fence = app.nextFence();
+  const isCheck = isInCheck(task);
+  const variant = isCheck ? undefined : variantFor(app, task, member, pick);
+  const sees = pinStart(app, task, member);
+  const assigned: Member = {
+    ...(member.variant === undefined ? member : withoutVariant(member)),
+    ...(variant === undefined ? {} : { variant }),
+    state: "assigned",
+    agent: pick.agent,
+    start: member.start + 1,
+    sees,
+    retryAt: 0,
+    fence,
+    worker: pick.worker,
+    workerToken: pick.workerToken,
+    assignedAt: app.at,
+    requires: pick.requires,
+    // Replays keep the decision that chose the agent, because learning refers to it.
+    routing: member.routing ?? pick.routing,
+    voteWeight: member.start === 0 ? (pick.voteWeight ?? 0) : member.voteWeight,
+  };
+  app.emit({ kind: "routed", pick, fence, attempt: assigned.attempt, start: assigned.start });
+  // A check is no step of the agent, so neither clients nor the router's learning hear of it.
+  if (isCheck && task.check !== undefined) return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
+  const next = replaceMember(task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task, assigned);
+  return app.tell(next, {
+    event: "routed",
+    step: pick.step,
+    member: pick.member,
+    agent: pick.agent,
+    worker: pick.worker,
+    attempt: assigned.attempt,
+    fence,
+  });
+}
+
+const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
+
+/** The member that waits for its next start, or the reason why the step can't start again. */
+export type Released = { readonly member: Member } | { readonly unstable: TaskError };
+
+/** Takes an assignment away because its worker or thread was lost. This does not count as an attempt. */
+export function releaseLost(app: Application, member: Member, alone: boolean): Released {
+  app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "lost", serviceMs: 0 });
+  const losses = (member.losses ?? 0) + 1;
+  if (losses >= limits.STARTS_MAX) {
+    return {
+      unstable: {
+        code: "TRIAD_STEP_UNSTABLE",
+        message: `the step lost its worker or thread ${losses} times`,
+      },
+    };
+  }
+  return {
+    member: { ...member, state: "waiting", losses, fence: 0, workerToken: 0, alone: member.alone || alone, because: "lost" },
+  };
+}
+
+/** Voids all assignments of a step except one, so that their workers are told to abort. */
+export function voidOthers(app: Application, step: OpenStep, except: number): void {
+  for (const member of step.members) {
+    if (member.state === "assigned" && member.member !== except) app.emit({ kind: "voided", worker: member.worker, fence: member.fence });
+  }
+}

@@ -1,0 +1,360 @@
+/**
+ * Tasks that a step calls. A call is an effect whose work is a separate task for another agent. The entry with the intent also opens the task, and
+ * the entry that ends the task also writes the effect's outcome. So no crash can separate them.
+ *
+ * C1: A called task has its own conversation. It starts with the texts and facts that its caller sees, and writes nothing there.
+ * C2: A waiting step occupies no worker. It starts again when all calls have ended, or shortly after one has, because a step that only needs the
+ * first answer must not wait for the others.
+ * C3: When a step or its task ends, the calls that it did not wait for are cancelled.
+ */
+import {
+  type Assignment,
+  type CallOrder,
+  type CommandResult,
+  type EffectOutcome,
+  type FactsDelta,
+  type Heard,
+  isSleep,
+  labelsOf,
+  limits,
+  type StepWaits,
+  spoken,
+  type TaskError,
+  type TranscriptEvent,
+  utf8Length,
+} from "@triad/protocol";
+import { leftOf, tightestBudget } from "../accounts/budget.ts";
+import { chargeCallers } from "../accounts/paid-calls.ts";
+import { filesField } from "../conversations/answer-files.ts";
+import { openStatus } from "../conversations/conversation-order.ts";
+import { deltaBytes, factBytes } from "../conversations/facts.ts";
+import { type PinnedView, viewOf } from "../conversations/pinned-view.ts";
+import { userNamesIn } from "../conversations/user-facts.ts";
+import { personOfTask, userOf } from "../conversations/user-memory.ts";
+import { keys } from "../records/keys.ts";
+import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
+import { type Application, ok } from "../store/application.ts";
+import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
+import { onePiece, postpone } from "../store/postponed.ts";
+import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
+import { replaceMember } from "./assignment.ts";
+import { type Result, writeResult } from "./results.ts";
+import { reopen, revived } from "./retry.ts";
+import { searchSteps } from "./step-search.ts";
+import { isOwned, type Owned, owned } from "./steps.ts";
+import { endTask, freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
+import { beginUndo } from "./undo.ts";
+import { stepToUndo } from "./undoable.ts";
+
+/** Delay before the step starts again after the first answer (C2). */
+const SOON_MS = 1_000;
+/** The number of latest transcript events that are examined. */
+const EVENTS_READ_MAX = 64;
+/** The same with the rounds of models between them. */
+const ROUNDS_READ_MAX = 256;
+const TRANSITIONS_DEFAULT = limits.MAX_TRANSITIONS_DEFAULT;
+
+/** Opens the task. If that fails, the reason becomes the effect's outcome. */
+export function openCall(
+  app: Application,
+  caller: TaskRecord,
+  place: Place,
+  n: number,
+  order: CallOrder,
+  picks: readonly Assignment[],
+): void {
+  if (order.undoes !== undefined) {
+    undoCall(app, place, n, order.undoes);
+    return;
+  }
+  const depth = (caller.parent?.depth ?? 0) + 1;
+  const parent: ParentRecord = { task: place.task, step: place.step, member: place.member, n, depth };
+  if (depth > limits.CALL_DEPTH_MAX) {
+    const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
+    fail(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
+    return;
+  }
+  const view = viewOf(app.tx, caller, place.member);
+  const facts = factsFor(app, caller, view, order.facts);
+  const { task, conversation, input, to, requires } = order;
+  const { files } = app.tx.input(caller.id) ?? {};
+  const result = openTask(
+    app,
+    {
+      type: "OpenTask",
+      ...{
+        task,
+        conversation,
+        input,
+        facts,
+        requestDigest: "",
+        strategy: { kind: "single" },
+        maxTransitions: TRANSITIONS_DEFAULT,
+        assign: picks,
+      },
+      observations: heardSoFar(app, view, limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - deltaBytes(facts)),
+      ...(to === undefined ? {} : { to }),
+      ...(requires === undefined ? {} : { requires }),
+      ...boundsOf(app, caller, order),
+      ...labelsOf(caller),
+      ...(files === undefined ? {} : { files }),
+    },
+    parent,
+  );
+  if (result.outcome === "ok") {
+    const journal = journalOf(app.tx, place);
+    putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
+  } else fail(app, place, n, { code: result.code ?? "TRIAD_CALL_FAILED", message: result.message ?? "" });
+}
+
+/** The called task undoes its work. Its end is the result of this effect. */
+function undoCall(app: Application, place: Place, n: number, id: string): void {
+  const called = app.tx.task(id);
+  const conversation = called === undefined ? undefined : app.tx.conversation(called.conversation);
+  const effect = app.tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+  const parent = called?.parent === undefined ? undefined : { ...called.parent, n };
+  const error = { code: "TRIAD_CANCELLED", message: "the step that called it has undone its work" };
+  const isBegun =
+    called !== undefined &&
+    parent !== undefined &&
+    conversation !== undefined &&
+    (called.phase !== "ended" ||
+      (stepToUndo(app.tx, called) !== undefined &&
+        beginUndo(app, { ...revived(app, called), parent }, conversation, { status: "cancelled", error, step: null })));
+  if (!isBegun) {
+    writeResult(app, place, effect, { kind: "returned", value: "{}" });
+    return;
+  }
+  if (called.phase !== "ended") app.putTask({ ...called, parent });
+  const journal = journalOf(app.tx, place);
+  putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
+}
+
+/**
+ * The call is made again after its failure, or after its caller has ended. The called task goes on where it ended. If somebody has mended it, its result counts.
+ * Returns false if it can't go on, because nothing of it is left.
+ */
+export function continueCall(
+  app: Application,
+  caller: TaskRecord,
+  place: Place,
+  effect: EffectRecord,
+  order: CallOrder,
+  picks: readonly Assignment[],
+): boolean {
+  const called = app.tx.task(effect.call ?? "");
+  if (called === undefined) return false;
+  if (called.phase === "ended" && called.status !== "completed") {
+    if (called.failedStep !== undefined) {
+      const { deadlineAt = null } = boundsOf(app, caller, order);
+      // The last to await it may have been an undo.
+      const parent = called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
+      reopen(app, { ...called, ...parent, deadlineAt }, picks);
+    } else if (called.status !== "failed") return false;
+  }
+  const now = app.tx.task(called.id);
+  if (now?.phase === "ended" && isReadable(app, now)) {
+    chargeCallers(app, now.id);
+    writeResult(app, place, effect, resultOf(app, now));
+  } else {
+    const journal = journalOf(app.tx, place);
+    putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
+  }
+  return true;
+}
+
+/** A call must end before its caller's deadline, and shares what is left of the caller's budget (budget.ts). */
+function boundsOf(app: Application, caller: TaskRecord, order: CallOrder): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
+  const { deadlineAt } = caller;
+  const budget = tightestBudget(app.tx, caller);
+  const ends = [deadlineAt ?? undefined, order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs].filter(
+    (at) => at !== undefined,
+  );
+  const left = [budget === undefined ? undefined : Math.max(0, leftOf(budget)), order.budgetUsd].filter((usd) => usd !== undefined);
+  return {
+    ...(ends.length === 0 ? {} : { deadlineAt: Math.min(...ends) }),
+    ...(left.length === 0 ? {} : { budgetUsd: Math.min(...left) }),
+  };
+}
+
+/** The newest texts of the caller's conversation (C1), with a note if there are more. */
+function heardSoFar(app: Application, view: PinnedView, room: number): readonly Heard[] {
+  const found: Heard[] = [];
+  let left = Math.min(room, limits.CALL_TEXT_BYTES_MAX);
+  for (const event of spoken(newestFirst(app, view))) {
+    if (found.length >= limits.OBSERVATIONS_MAX - 1) break;
+    const { type, by, text, files, messages } = event;
+    if ((text === "" && files === undefined) || type === "ended") continue;
+    left -= utf8Length(text) + utf8Length(messages ?? "");
+    if (left < 0) return [{ by: "triad", text: `Earlier messages of the conversation ${view.conversation.id} are left out.` }, ...found];
+    found.unshift({ by, text, ...labelsOf(event), ...(files && { files }), ...(messages === undefined ? {} : { messages }) });
+  }
+  return found;
+}
+
+function newestFirst({ tx }: Application, { conversation: { id }, sees, answered }: PinnedView): readonly TranscriptEvent[] {
+  const events = answered.toReversed().flatMap((seq) => tx.event(id, seq) ?? []);
+  for (let seq = sees, left = EVENTS_READ_MAX; seq > Math.max(0, sees - ROUNDS_READ_MAX) && left > 0; seq--) {
+    const event = tx.event(id, seq);
+    if (event === undefined || event.type === "round") continue;
+    events.push(event);
+    left--;
+  }
+  return events;
+}
+
+function factsFor({ tx }: Application, caller: TaskRecord, view: PinnedView, own: FactsDelta): FactsDelta {
+  const facts: Record<string, FactsDelta[string]> = { ...own };
+  let left = limits.CALL_FACT_BYTES_MAX;
+  for (const [name, { value }] of Object.entries(view.facts())) {
+    // As a fact of a request, one from a time without memory would move to the user.
+    if (Object.hasOwn(own, name) || userNamesIn(tx, caller, { [name]: value }).length > 0) continue;
+    left -= factBytes(name, value);
+    if (left >= 0) facts[name] = value;
+  }
+  return facts;
+}
+
+/** The step has nothing to do until a called task ends, a person answers, or a time comes. */
+export function stepWaits(app: Application, command: StepWaits): CommandResult {
+  const found = owned(app, command);
+  if (!isOwned(found)) return found;
+  parkStep(app, found.task, found.member, command);
+  return { ...ok, task: found.task.id };
+}
+
+/** Releases the step's worker and voids its fence. */
+export function parkStep(
+  app: Application,
+  task: Owned["task"],
+  member: Member,
+  { asks, assign = [] }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
+): void {
+  const place = { task: task.id, step: task.step.n, member: member.member };
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  const asked = questionsOf(app, place, member.fence, asks);
+  const isAsleep = asked.every(isSleep);
+  const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
+  const awaits = isAsleep && (ends.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
+  const why = awaits ? { awaits } : ends.length === 0 ? {} : { sleepsUntil: Math.min(...ends) };
+  const parked = replaceMember(task, { ...rest, state: "parked", fence: 0, workerToken: 0, ...why });
+  app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
+  const waiting: TaskRecord = { ...parked, status: openStatus(app.tx, parked) };
+  app.putTask(waiting);
+  // A task that waits for a person does not block its conversation.
+  freeConversation(app, waiting);
+  goOn(app, place, assign);
+}
+
+/** Returns the open questions. Those that this start did not reach are withdrawn, because the code was edited or has taken another way after an error. */
+function questionsOf(app: Application, { task, step, member }: Place, fence: number, asks: StepWaits["asks"]): readonly EffectRecord[] {
+  const asked = app.tx.effects(task, step, member).filter(({ state }) => state === "asked");
+  const isReached = (effect: EffectRecord): boolean => effect.fence === fence || asks?.includes(effect.n) === true;
+  for (const effect of asked) {
+    if (!isReached(effect)) app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
+  }
+  return asked.filter(isReached);
+}
+
+/** Starts the waiting step again if there is a result that it has not got. @param isReleased a person decided that a call is to be made again */
+export function goOn(app: Application, { task: id, step, member: number }: Place, picks: readonly Assignment[], isReleased = false): void {
+  const task = app.tx.task(id);
+  const member = task?.step?.n === step ? task.step.members[number] : undefined;
+  if (task === undefined || (member?.awaits !== true && member?.state !== "parked") || member.state === "assigned") return;
+  const effects = app.tx.effects(id, step, number);
+  const news = effects.filter((effect) => isNews(effect, member));
+  const isAwaiting = effects.some(({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null));
+  if (news.length === 0 && !isReleased && isAwaiting) return;
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  // C2
+  const isOver =
+    isReleased ||
+    news.some(({ call }) => call === undefined) ||
+    effects.every(({ call, outcome }) => call === undefined || outcome !== null);
+  const soon = member.state === "waiting" ? member.retryAt : app.at + SOON_MS;
+  const next: Member = isOver
+    ? { ...rest, state: "waiting", retryAt: 0, because: "lost" }
+    : { ...rest, awaits: true, state: "waiting", retryAt: soon, because: "lost" };
+  resumeTask(app, replaceMember(task, next), picks);
+}
+
+/** Called after each command. Passes the outcome of an ended task to its caller, and cancels the calls that a finished step did not wait for. */
+export function settleCalls(app: Application, picks: readonly Assignment[]): void {
+  for (let i = 0; i < app.over.length; i++) {
+    const { task: id, step } = app.over[i]!;
+    const task = app.tx.task(id);
+    if (task === undefined) continue;
+    cancelCalls(app, task, step ?? task.steps + 1);
+    if (step === undefined && task.parent !== undefined) answer(app, task, task.parent, picks);
+  }
+  app.over.length = 0;
+}
+
+/** Follows C3. */
+function cancelCalls(app: Application, task: TaskRecord, step: number): void {
+  const members = task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
+  for (let member = 0; member < members; member++) {
+    const place = { task: task.id, step, member };
+    const journal = app.tx.journal(task.id, step, member);
+    if ((journal?.calls ?? 0) === 0) continue;
+    for (const { call, outcome } of app.tx.effects(task.id, step, member)) {
+      const called = call === undefined || outcome !== null ? undefined : app.tx.task(call);
+      const conversation = called === undefined || called.phase === "ended" ? undefined : app.tx.conversation(called.conversation);
+      if (called === undefined || called.undoing !== undefined || conversation === undefined) continue;
+      const error = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
+      endTask(app, called, conversation, "cancelled", { error, picks: [] });
+    }
+    putJournal(app, place, { ...journalOf(app.tx, place), calls: 0 });
+  }
+}
+
+function answer(app: Application, called: TaskRecord, parent: ParentRecord, picks: readonly Assignment[]): void {
+  chargeCallers(app, called.id);
+  const caller = app.tx.task(parent.task);
+  const effect = app.tx.effect(parent.task, parent.step, parent.member, parent.n);
+  if (caller === undefined || caller.phase === "ended" || effect?.call !== called.id || effect.outcome !== null) return;
+  if (!isReadable(app, called)) return;
+  const journal = journalOf(app.tx, parent);
+  putJournal(app, parent, { ...journal, calls: Math.max(0, (journal.calls ?? 0) - 1) });
+  writeResult(app, parent, effect, resultOf(app, called));
+  goOn(app, parent, picks);
+}
+
+/** The facts of a long task from before level 4 are collected first. Then a later tick answers its caller. */
+function isReadable(app: Application, called: TaskRecord): boolean {
+  if (called.status !== "completed" || called.steps < PAGE_STEPS || searchSteps(app.tx, called, onePiece())) return true;
+  postpone(app, called.id, {});
+  return false;
+}
+
+function fail(app: Application, place: Place, n: number, error: TaskError): void {
+  const effect = app.tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+  writeResult(app, place, effect, { kind: "threw", error });
+}
+
+/** The result for the caller: JSON text, or the output apart from the rest. */
+function resultOf(app: Application, called: TaskRecord): Result | EffectOutcome {
+  const { id, status, output, quality, usage } = called;
+  if (status !== "completed" || output === null) return { kind: "threw", error: failureOf(called) };
+  const facts = calledFacts(app.tx, called);
+  const agent = app.tx.step(id, called.steps)?.agent ?? "";
+  const about = { task: id, agent, facts, ...(quality === undefined ? {} : { quality }), costUsd: usage?.costUsd ?? 0 };
+  const value = JSON.stringify(about);
+  // The called agent has had its user's memory, and its answer is not shown in the conversation.
+  const person = personOfTask(app.tx, called);
+  const isPrivate = person !== undefined && userOf(app.tx, person) !== undefined;
+  const marks = { ...filesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
+  if (typeof output === "string") return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
+  return { kind: "returned", value, body: output, ...marks };
+}
+
+function failureOf({ id, status, error }: TaskRecord): TaskError {
+  const why = error === null ? "" : `: ${error.code}: ${error.message}`;
+  return {
+    code: "TRIAD_CALL_FAILED",
+    message: `the called task ${id} is ${status}${why}`,
+    details: { task: id, status, ...(error === null ? {} : { code: error.code }) },
+  };
+}

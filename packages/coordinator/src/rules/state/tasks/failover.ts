@@ -1,0 +1,130 @@
+/**
+ * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's section 4.4). It stays the same step, so the other agent sees
+ * the whole conversation. The check of a message goes on with the model of the other agent.
+ *
+ * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
+ * - R2: An agent that has done more than ask models and read since it got the task is not replaced, because the other one could do it again.
+ * - R3: The other agent is one that the router could have chosen for a user's request.
+ */
+
+import {
+  type AgentManifest,
+  CHECK_STEP,
+  effectKind,
+  ROUTING_AGENT,
+  type RoutingDecision,
+  type TaskError,
+  withoutTexts,
+} from "@triad/protocol";
+import { ableAgents, neededSkills } from "../learning/candidates.ts";
+import { countReplaced } from "../learning/count-scores.ts";
+import { keys } from "../records/keys.ts";
+import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+/** If so many fail at one step, the task is the cause. */
+const REPLACEMENTS_MAX = 2;
+
+/** A call of a model, or a read that needs no undo. */
+function isLookUp(effect: EffectRecord): boolean {
+  const { work } = effectKind(effect);
+  return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
+}
+
+/** The task whose step waits for the other agent, or undefined if it must fail. */
+export function withReplacement(app: Application, task: TaskRecord, failed: Member, error: TaskError): TaskRecord | undefined {
+  const { tx } = app;
+  const { step } = task;
+  const manifest = tx.agent(failed.agent ?? "")?.manifest;
+  if (step === null || manifest?.failover !== true || task.strategy.kind !== "single" || error.code === "TRIAD_BUDGET_EXCEEDED")
+    return undefined;
+  const choice = choiceOf(tx, task, step, failed);
+  if (choice === undefined || failed.routing === null) return undefined;
+  const replaces = [...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)), manifest.name];
+  const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
+  if (agent === undefined) return undefined;
+  countReplaced(app, task, manifest.name);
+  // The other agent must not get this one's answers. Its tool of the same name may read something else.
+  for (const effect of tx.effects(task.id, step.n, 0))
+    if (effect.outcome !== null && isLookUp(effect)) tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
+  const member: Member = {
+    ...failed,
+    ...{ agent, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "retry", losses: 0 },
+    ...{ attempt: failed.attempt + 1, forgiven: failed.attempt, routing: { ...failed.routing, replaces } },
+  };
+  return { ...task, step: { ...step, named: step.named === null ? null : agent, members: [member] } };
+}
+
+/** Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it as a field for the task. */
+export function choiceAfterRound(
+  tx: StateReader,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+): Pick<TaskRecord, "choice"> {
+  if (tx.agent(member.agent ?? "")?.manifest.failover !== true || task.strategy.kind !== "single") return {};
+  const { n } = task.step;
+  const routing = choiceOf(tx, task, task.step, member) ?? null;
+  const replaces = member.routing?.replaces ?? (routing === null ? [] : replacedBefore(tx, task, n));
+  return { choice: { step: n, routing, replaces } };
+}
+
+/** The agents that have failed in the rounds before this step. */
+function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readonly string[] {
+  for (let n = step - 1; ; n--) {
+    if (task.choice?.step === n) return task.choice.replaces;
+    const before = tx.step(task.id, n);
+    if (before?.outcome !== "continue") return [];
+    if (before.routing.replaces !== undefined) return before.routing.replaces;
+  }
+}
+
+/** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
+function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Member): RoutingDecision | undefined {
+  let { routing } = failed;
+  for (let n = open.n; n >= CHECK_STEP; n--) {
+    if (!tx.effects(task.id, n, 0).every((effect) => isLookUp(effect) || effectKind(effect).work === "note")) return undefined;
+    if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
+    const before = tx.step(task.id, n - 1);
+    if (before?.outcome === "continue") routing = before.routing;
+    else if (routing === null || routing.reason === "fallback") return undefined;
+    else if (routing.reason !== "named") return routing;
+    // The routing agent hands off by name.
+    else return before?.agent === ROUTING_AGENT ? { ...routing, candidates: before.routing.candidates } : undefined;
+  }
+  return undefined;
+}
+
+/** By the cosine of the declared capabilities. If the agent declares none, the router's next choice for the text. */
+function mostAlike(
+  tx: StateReader,
+  failed: AgentManifest,
+  step: OpenStep,
+  choice: RoutingDecision,
+  tried: readonly string[],
+): string | undefined {
+  const skills = neededSkills(step.requires ?? {});
+  const manifestsOf = (names: readonly string[]): readonly AgentManifest[] => names.flatMap((name) => tx.agent(name)?.manifest ?? []);
+  // R3
+  const noTexts = new Set(skills.length > 0 ? [] : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name));
+  const able = ableAgents(tx, skills, "user").filter((name) => !tried.includes(name) && !noTexts.has(name));
+  if (Object.keys(failed.capabilities).length === 0) return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
+  let best: { readonly name: string; readonly likeness: number } | undefined;
+  for (const { name, capabilities } of manifestsOf(able)) {
+    const likeness = likenessOf(failed.capabilities, capabilities);
+    // Of equal ones, the first is the best at the required skills.
+    if (likeness > (best?.likeness ?? 0) * (1 + 1e-9)) best = { name, likeness };
+  }
+  return best?.name;
+}
+
+/** The square of the cosine, apart from a factor that is the same for every `other`. */
+function likenessOf(own: AgentManifest["capabilities"], other: AgentManifest["capabilities"]): number {
+  let [dot, square] = [0, 0];
+  for (const skill of Object.keys(other).sort()) {
+    const quality = other[skill] ?? 0;
+    square += quality * quality;
+    if (Object.hasOwn(own, skill)) dot += quality * (own[skill] ?? 0);
+  }
+  return square === 0 ? 0 : (dot * dot) / square;
+}

@@ -1,0 +1,96 @@
+/** Continues a failed task from the step in which it failed. What the step had done is recorded and not repeated. */
+
+import { type Assignment, type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
+import { overloadOf } from "../accounts/shares.ts";
+import { spaceRefusal } from "../accounts/spaces.ts";
+import { keys } from "../records/keys.ts";
+import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { unlistEnd } from "../store/ended-tasks.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
+import { unscore } from "./scoring.ts";
+import { countTask } from "./task-counts.ts";
+import { resumeTask } from "./task-lifecycle.ts";
+import { rewound } from "./undo.ts";
+
+export function retryTask(app: Application, command: RetryTask): CommandResult {
+  const { tx } = app;
+  const task = tx.task(command.task);
+  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  if (task.resolutions.includes(command.request)) return { outcome: "duplicate", task: task.id, status: task.status };
+  if (task.phase !== "ended" || task.status !== "failed" || task.failedStep === undefined || task.endedAt === null) {
+    const why =
+      task.phase !== "ended" ? "it has not ended" : task.status !== "failed" ? `it is ${task.status}` : "it did not fail in a step";
+    return refused("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
+  }
+  if (!isAwaited(tx, task)) {
+    const message = `task ${task.id} can't be retried: its caller has gone on without it, so its work could be done twice`;
+    return refused("TRIAD_TASK_NOT_RETRYABLE", message);
+  }
+  const full = overloadOf(tx, task.id, 0) ?? spaceRefusal(tx, task.id, app.at);
+  if (full !== undefined) return full;
+  const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
+  return { ...ok, task: task.id, status: reopen(app, { ...task, resolutions }, command.assign) };
+}
+
+/** Whether a retry of the caller would need the task. Always true for a task that no agent called. */
+function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
+  if (parent === undefined) return true;
+  const caller = tx.task(parent.task);
+  const effect = tx.effect(parent.task, parent.step, parent.member, parent.n);
+  return caller?.phase === "ended" && caller.failedStep?.n === parent.step && (effect?.outcome === null || effect?.again === true);
+}
+
+/** Opens an ended task again, at the step in which it ended. Returns its status. */
+export function reopen(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskStatus {
+  const { failedStep } = task;
+  if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
+  const open: TaskRecord = {
+    ...rewound(app, revived(app, task), failedStep.n),
+    step: onceMore(failedStep),
+    // Removes a deadline that has passed, because it would end the task immediately.
+    deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
+  };
+  const unpaid = refunded(open, paidInStep(app.tx, task.id, failedStep) ?? NO_USAGE);
+  return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
+}
+
+/** An ended task counts as open again. The caller stores it. */
+export function revived(app: Application, task: TaskRecord): TaskRecord {
+  const { tx } = app;
+  const { failedStep: _, endedAt, ...rest } = task;
+  if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
+  countTask(app, task, 1);
+  tx.put(keys.open(task.id), { openedAt: app.at });
+  unlistEnd(app, task.id, endedAt);
+  if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
+  const open: TaskRecord = { ...rest, phase: "open", status: "running", endedAt: null, error: null };
+  unscore(app, open);
+  return open;
+}
+
+/** Gives failed members all their attempts again. Those that were interrupted go on. */
+function onceMore(step: OpenStep): OpenStep {
+  return { ...step, members: step.members.map((member) => (member.state === "failed" ? again(member) : goingOn(member))) };
+}
+
+function goingOn(member: Member): Member {
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  return { ...rest, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "lost" };
+}
+
+function again(member: Member): Member {
+  return {
+    ...member,
+    state: "waiting",
+    fence: 0,
+    workerToken: 0,
+    attempt: member.attempt + 1,
+    forgiven: member.attempt,
+    losses: 0,
+    retryAt: 0,
+    because: "retry",
+    error: null,
+  };
+}

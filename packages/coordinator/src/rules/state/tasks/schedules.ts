@@ -1,0 +1,100 @@
+/**
+ * Schedules: tasks that start repeatedly, at the times of a pattern. The leader computes the times and includes them in its commands. Here they are
+ * only compared.
+ *
+ * S1: A slot is started by the one command that names the schedule's next slot, and that command also advances the schedule. So each slot starts
+ * once, whoever leads and however often the command is proposed.
+ * S2: A slot that opened no task is counted as missed, with the reason.
+ * S3: A schedule that takes another's place also takes its slot, if that has come and is not started yet. What the leader had computed for the other no longer counts.
+ */
+import {
+  type AddSchedule,
+  type CommandResult,
+  hasShare,
+  limits,
+  type RemoveSchedule,
+  type StartSlot,
+  spaceOf,
+  type TaskError,
+} from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { ScheduleRecord } from "../records/schedule-records.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { misfitOf } from "./admission.ts";
+import { openTask } from "./task-lifecycle.ts";
+
+const notFound = (id: string): CommandResult => refused("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
+
+export function addSchedule(app: Application, command: AddSchedule): CommandResult {
+  const { schedule: id, requestDigest, cron, zone, conversation, order, nextAt } = command;
+  const before = app.tx.schedule(id);
+  if (before?.requestDigest === requestDigest) return { outcome: "duplicate" };
+  if (before !== undefined && command.replace !== true) {
+    return {
+      outcome: "conflict",
+      code: "TRIAD_SCHEDULE_EXISTS",
+      message: `there is another schedule ${id}; replace it, or choose another id`,
+    };
+  }
+  if (nextAt === undefined || nextAt <= app.at) return refused("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
+  const misfit = misfitOf(app, order);
+  if (misfit !== undefined) return misfit;
+  const all = before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
+  const own = all.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
+  if (!hasShare(own, all.length, limits.SCHEDULES_MAX)) return refused("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
+  const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
+  const record: ScheduleRecord = {
+    ...{ last: null, missed: 0, lastMissed: null },
+    ...(before === undefined ? {} : { last: before.last, missed: before.missed, lastMissed: before.lastMissed }),
+    ...{ id, requestDigest, cron, zone, order, addedAt: app.at },
+    nextAt: isDue ? before.nextAt : nextAt,
+    ...(conversation === undefined ? {} : { conversation }),
+  };
+  app.tx.put(keys.schedule(id), record);
+  return ok;
+}
+
+export function removeSchedule(app: Application, { schedule: id }: RemoveSchedule): CommandResult {
+  if (app.tx.schedule(id) === undefined) return notFound(id);
+  app.tx.remove(keys.schedule(id));
+  return ok;
+}
+
+export function startSlot(app: Application, command: StartSlot): CommandResult {
+  const schedule = app.tx.schedule(command.schedule);
+  if (schedule === undefined) return notFound(command.schedule);
+  const { from, slot, task, nextAt = null } = command;
+  const isReplaced = command.of !== undefined && command.of !== schedule.requestDigest;
+  if (schedule.nextAt !== from || isReplaced) return { outcome: "duplicate" }; // Follows S1 and S3.
+  if (slot < from || slot > app.at || (nextAt !== null && nextAt <= slot)) {
+    return refused("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
+  }
+  const error = open(app, schedule, command);
+  const passed = command.passed === undefined ? undefined : { at: command.passed.last, error: NOBODY_LED };
+  const missed = error === undefined ? passed : { at: slot, error };
+  app.tx.put(keys.schedule(schedule.id), {
+    ...schedule,
+    nextAt,
+    last: error === undefined ? { at: slot, task } : schedule.last,
+    missed: schedule.missed + (command.passed?.count ?? 0) + (error === undefined ? 0 : 1),
+    lastMissed: missed ?? schedule.lastMissed,
+  });
+  return { ...ok, ...(error === undefined ? { task } : {}) };
+}
+
+const NOBODY_LED: TaskError = {
+  code: "TRIAD_NO_LEADER",
+  message: "the cluster was not up at that time, and a later slot had come when it was",
+};
+
+/** Returns why no task was opened, or undefined if one was. */
+function open(app: Application, { conversation, order }: ScheduleRecord, { task, embedding, assign }: StartSlot): TaskError | undefined {
+  const { deadlineMs, ...rest } = order;
+  const result = openTask(app, {
+    ...{ type: "OpenTask", task, conversation: conversation ?? `c-${task}`, requestDigest: "", ...rest, assign },
+    ...(deadlineMs === undefined ? {} : { deadlineAt: app.at + deadlineMs }),
+    ...(embedding === undefined ? {} : { embedding }),
+  });
+  if (result.outcome === "ok") return undefined;
+  return { code: result.code ?? "TRIAD_TASK_CONFLICT", message: result.message ?? `there is a task ${task}` };
+}

@@ -1,0 +1,33 @@
+/** Gives a task from before level 4 the records of step-index.ts, and the tasks that it has called too. It reads their steps in pieces. */
+import { CHECK_STEP } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { Budget } from "../records/long-task-records.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { isIndexed, noteFacts, noteSettled, noteUndoable, searchOf } from "../store/step-index.ts";
+import type { Transaction } from "../store/transaction.ts";
+import { membersOf } from "./assignment.ts";
+import { canUndo } from "./undoable.ts";
+
+/** Returns whether the task has all its records now. */
+export function searchSteps(tx: Transaction, task: TaskRecord, budget: Budget): boolean {
+  if (isIndexed(tx, task)) return true;
+  let next = searchOf(tx, task.id)?.next ?? CHECK_STEP;
+  while (next <= task.steps + 1 && budget.records > 0 && searchStep(tx, task, next, budget)) next++;
+  const isDone = next > task.steps + 1;
+  tx.put(keys.search(task.id), { next, isDone });
+  return isDone;
+}
+
+/** Returns false if the budget has ended in a called task. */
+function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: Budget): boolean {
+  const effects = Array.from({ length: membersOf(task) }, (_, k) => tx.effects(task.id, n, k)).flat();
+  for (const { call } of effects) {
+    const called = call === undefined ? undefined : tx.task(call);
+    if (called !== undefined && !searchSteps(tx, called, budget)) return false;
+  }
+  budget.records -= membersOf(task) + effects.length;
+  if (effects.some(({ undone }) => undone === true)) noteSettled(tx, task.id, n, true);
+  if (effects.some((effect) => canUndo(tx, effect))) noteUndoable(tx, task.id, n);
+  if (n !== CHECK_STEP && n <= task.steps) noteFacts(tx, task, n);
+  return true;
+}

@@ -1,0 +1,222 @@
+/** Handles reports on steps: finished, failed, lost, assigned. The fence decides whether the reporting worker still owns the step. */
+
+import {
+  type Assign,
+  type CommandResult,
+  limits,
+  type StepFailed,
+  type StepFinished,
+  type StepLost,
+  type TaskError,
+  utf8Length,
+} from "@triad/protocol";
+import { addUsageOfFailure, addUsageOfStep } from "../accounts/usage-sums.ts";
+import { filesField, filesOfStep } from "../conversations/answer-files.ts";
+import { deltaBytes } from "../conversations/facts.ts";
+import { chargeVariant } from "../learning/draws.ts";
+import { learnFailed } from "../learning/learning.ts";
+import { keys } from "../records/keys.ts";
+import type { Member, OpenStep, PartialRecord, TaskRecord } from "../records/records.ts";
+import { removePartials } from "../retention/removal.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { isInCheck } from "../store/check-state.ts";
+import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
+import { NO_USAGE } from "../store/usage.ts";
+import { versionOfWorker } from "../store/version-choice.ts";
+import { blame } from "../team/version-trial.ts";
+import { assignPicks, releaseLost, replaceMember, voidOthers } from "./assignment.ts";
+import { commitStep } from "./commit-step.ts";
+import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
+import { withReplacement } from "./failover.ts";
+import { joinedAnswer } from "./joined-answer.ts";
+import { finishCheck } from "./message-check.ts";
+import { endTask, undoGoesOn } from "./task-lifecycle.ts";
+import { askToUndo } from "./undo-by-hand.ts";
+
+export interface Owned {
+  readonly task: TaskRecord & { readonly step: OpenStep };
+  readonly member: Member;
+}
+
+type StepReport = { readonly task: string; readonly step: number; readonly member: number; readonly fence: number };
+
+/** Returns the open step if the report's fence still owns it. Otherwise returns the answer, and changes nothing. */
+export function owned(app: Application, report: StepReport): Owned | CommandResult {
+  const task = app.tx.task(report.task);
+  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${report.task}`);
+  // A committed step's record contains the fences that won. The same fence again means a repeated report.
+  if (report.step <= task.steps && app.tx.step(report.task, report.step)?.fences.includes(report.fence))
+    return { outcome: "duplicate", task: task.id };
+  if (task.phase === "ended") return { outcome: "ended", task: task.id, status: task.status };
+  const member = task.step?.n === report.step ? task.step.members[report.member] : undefined;
+  if (task.step === null || member === undefined || member.fence !== report.fence) return fenced(app, task, member);
+  if (member.state === "finished") return { outcome: "duplicate", task: task.id };
+  if (member.state !== "assigned") return fenced(app, task, member);
+  return { task: task as Owned["task"], member };
+}
+
+function fenced(app: Application, task: TaskRecord, member: Member | undefined): CommandResult {
+  app.emit({ kind: "attempt", agent: member?.agent ?? "", outcome: "fenced", serviceMs: 0 });
+  return { outcome: "fenced", task: task.id };
+}
+
+export function isOwned(value: Owned | CommandResult): value is Owned {
+  return "member" in value;
+}
+
+/** Checks a result again, although workers check it before sending. Only a faulty worker fails here. */
+function invalidResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
+  // The size of a stored output does not count here. The schema limits it, and its reference is small.
+  const bytes = (typeof command.output === "string" ? utf8Length(command.output) : 0) + deltaBytes(command.facts);
+  if (bytes > limits.INLINE_BODY_BYTES_MAX) {
+    return { code: "TRIAD_BODY_TOO_LARGE", message: `${bytes} bytes of output and facts are above ${limits.INLINE_BODY_BYTES_MAX}` };
+  }
+  if (task.strategy.kind === "ensemble" && (command.next.kind !== "finish" || command.goesOn !== undefined)) {
+    return { code: "TRIAD_STEP_INVALID", message: "a member of an ensemble, and whoever joins its answers, can only finish" };
+  }
+  return undefined;
+}
+
+export function stepFinished(app: Application, command: StepFinished): CommandResult {
+  const found = owned(app, command);
+  if (!isOwned(found)) return found;
+  const { task, member } = found;
+  if (task.undoing !== undefined) {
+    undoGoesOn(app, task, command.assign);
+    return { ...ok, task: task.id };
+  }
+  const invalid = (error: TaskError): CommandResult =>
+    stepFailed(app, { ...command, type: "StepFailed", cause: "invalid", terminal: true, error, retryAt: 0 });
+  const error = invalidResult(command, task);
+  if (error !== undefined) return invalid(error);
+  if (isInCheck(task)) {
+    finishCheck(app, task, member, command);
+    return { ...ok, task: task.id };
+  }
+  const partial: PartialRecord = {
+    output: command.output,
+    facts: command.facts,
+    ...filesField(filesOfStep(app.tx, command)),
+    quality: command.quality ?? null,
+    usage: command.usage,
+    serviceMs: command.serviceMs,
+    view: command.view ?? null,
+  };
+  const joined = task.step.joins === true && command.refusal === undefined ? joinedAnswer(app, task, partial) : undefined;
+  if (joined !== undefined && "code" in joined) return invalid(joined);
+  app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "committed", serviceMs: command.serviceMs });
+  addUsageOfStep(app, member, command);
+  chargeVariant(app, task, member, command);
+  const { round, goesOn, refusal } = command;
+  // One refusal ends an ensemble too.
+  if (!isEnsembleStep(task) || refusal !== undefined) {
+    voidOthers(app, task.step, member.member);
+    if (refusal !== undefined) removePartials(app, task.id);
+    const verdict = joined === undefined ? {} : { verdict: joined.verdict };
+    const closing = { picks: command.assign, missing: [], members: null, others: NO_USAGE, round, goesOn, refusal, ...verdict };
+    commitStep(app, task, member, joined?.partial ?? partial, command.next, closing);
+    return { ...ok, task: task.id };
+  }
+  app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
+  app.retain(partial.output);
+  settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
+  return { ...ok, task: task.id };
+}
+
+export function stepFailed(app: Application, command: StepFailed): CommandResult {
+  const found = owned(app, command);
+  if (!isOwned(found)) return found;
+  const { task, member } = found;
+  const name = member.agent ?? "";
+  app.emit({ kind: "attempt", agent: name, outcome: "failed", serviceMs: 0 });
+  addUsageOfFailure(app, member, task.id);
+  const version = versionOfWorker(app.tx, member.worker);
+  learnFailed(app, name, member.requires, version);
+  noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
+  const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
+  const isVersions = task.scores === undefined && blame(app, version, command.error);
+  // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls may be found.
+  const mayRetry = !command.terminal && task.undoing === undefined;
+  if (isVersions || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
+    const waiting: Member = {
+      ...member,
+      ...(isVersions ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
+      state: "waiting",
+      fence: 0,
+      workerToken: 0,
+      attempt: member.attempt + 1,
+      retryAt: isVersions ? 0 : command.retryAt,
+      because: "retry",
+      error: command.error,
+    };
+    app.putTask(assignPicks(app, replaceMember(task, waiting), command.assign));
+    return { ...ok, task: task.id };
+  }
+  memberFailed(app, task, { ...member, state: "failed", fence: member.fence, error: command.error }, command.error, command.assign);
+  return { ...ok, task: task.id };
+}
+
+/** Records the failure for display, and marks the calls that the next attempt must repeat. */
+function noteFailure(app: Application, place: Place, member: Member, command: StepFailed): void {
+  const { agent, worker, attempt, assignedAt } = member;
+  const journal = journalOf(app.tx, place);
+  const k = (journal.failures ?? 0) + 1;
+  putJournal(app, place, { ...journal, failures: k });
+  const { error, stack } = command;
+  const failure = { attempt, agent: agent ?? "", worker, startedAt: assignedAt, endedAt: app.at, error };
+  app.tx.put(keys.failure(place.task, place.step, place.member, k), stack === undefined ? failure : { ...failure, stack });
+  for (const effect of journal.count === 0 ? [] : app.tx.effects(place.task, place.step, place.member)) {
+    // The step had thrown before it could get the failures that others have recorded since.
+    const isAgain = command.again?.includes(effect.n) === true || (isNews(effect, member) && effect.outcome?.kind === "threw");
+    if (isAgain && effect.outcome !== null)
+      app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), { ...effect, again: true });
+  }
+}
+
+/** A member has failed for good. The task fails with it, unless an ensemble can continue without it, or another agent takes its step. */
+function memberFailed(app: Application, task: TaskRecord, failed: Member, error: TaskError, picks: StepFailed["assign"]): void {
+  if (task.undoing !== undefined) {
+    askToUndo(app, task, error);
+    return;
+  }
+  if (isEnsembleStep(task)) {
+    settleEnsemble(app, replaceMember(task, failed), picks, false);
+    return;
+  }
+  const replaced = withReplacement(app, task, failed, error);
+  if (replaced !== undefined) {
+    app.putTask(assignPicks(app, replaced, picks));
+    return;
+  }
+  const conversation = app.tx.conversation(task.conversation);
+  if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
+  const failedStep = replaceMember(task, failed).step;
+  endTask(app, task, conversation, "failed", { error, picks, ...(failedStep === null ? {} : { failedStep }) });
+}
+
+export function stepLost(app: Application, command: StepLost): CommandResult {
+  const found = owned(app, command);
+  if (!isOwned(found)) return found;
+  loseAssignment(app, found.task, found.member, command.alone, command.assign);
+  return { ...ok, task: found.task.id };
+}
+
+/** The worker or thread is gone. The same attempt gets another start, and this does not count as a failure. */
+export function loseAssignment(app: Application, task: TaskRecord, member: Member, alone: boolean, picks: StepLost["assign"]): void {
+  const released = releaseLost(app, member, alone);
+  if ("unstable" in released) {
+    memberFailed(app, task, { ...member, state: "failed", error: released.unstable }, released.unstable, picks);
+    return;
+  }
+  app.putTask(assignPicks(app, replaceMember(task, released.member), picks));
+}
+
+/** Assigns waiting steps to workers. Skips steps that no longer wait. */
+export function assign(app: Application, command: Assign): CommandResult {
+  const tasks = new Set(command.assign.map((pick) => pick.task));
+  for (const id of tasks) {
+    const task = app.tx.task(id);
+    if (task?.phase === "open") app.putTask(assignPicks(app, task, command.assign));
+  }
+  return ok;
+}

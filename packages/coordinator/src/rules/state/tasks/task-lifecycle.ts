@@ -1,0 +1,390 @@
+/** Opens, starts and ends tasks, and manages the queue of their conversation. The tasks of one conversation run one after the other, in log order. */
+
+import {
+  type Assignment,
+  type Body,
+  CHECK_STEP,
+  type CommandResult,
+  type EndStatus,
+  labelsOf,
+  type OpenTask,
+  REFUSED,
+  type StartTask,
+  type TaskError,
+  type TaskStatus,
+} from "@triad/protocol";
+import { noteWriter } from "../accounts/owners.ts";
+import { spaceRefusal } from "../accounts/spaces.ts";
+import { countForUser } from "../accounts/user-limit.ts";
+import { withCalls } from "../conversations/call-notes.ts";
+import { chatRefusal, enterChat } from "../conversations/chats.ts";
+import { isFree, openStatus, waitsForPeople } from "../conversations/conversation-order.ts";
+import { takeFiles } from "../conversations/files.ts";
+import { stoppedAnswer } from "../conversations/stopped-answer.ts";
+import { setFacts } from "../conversations/user-facts.ts";
+import { rememberExchange } from "../conversations/user-memory.ts";
+import { namedIsGone, unservable } from "../learning/candidates.ts";
+import { firstAgent } from "../learning/first-agent.ts";
+import { heardInput } from "../records/input-records.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, InputRecord, OpenStep, ParentRecord, TaskRecord } from "../records/records.ts";
+import { removalRefusal } from "../retention/forget.ts";
+import { removePartials } from "../retention/removal.ts";
+import { scheduleRemoval } from "../retention/retention.ts";
+import { type Application, ok, refused } from "../store/application.ts";
+import { checksMessages, isInCheck, isOutside, isUnchecked } from "../store/check-state.ts";
+import { removeContext } from "../store/runtime-context.ts";
+import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
+import { refusalOf, requestBytes, seenBefore } from "./admission.ts";
+import { assignPicks, membersOf, newStep, voidOthers } from "./assignment.ts";
+import { countTask } from "./task-counts.ts";
+import { beginUndo, retriedStep, stepUndone } from "./undo.ts";
+
+export function newConversation(id: string): ConversationRecord {
+  return {
+    id,
+    root: "",
+    events: 0,
+    busy: null,
+    queue: [],
+    opened: 0,
+    tasks: 0,
+    factBytes: 0,
+    factNames: 0,
+    team: [],
+    lastAgent: null,
+    lastWorker: null,
+    lastTurn: null,
+  };
+}
+
+/** @param parent the effect that calls this task */
+export function openTask(app: Application, command: OpenTask, parent?: ParentRecord): CommandResult {
+  const full = parent === undefined ? spaceRefusal(app.tx, command.task, app.at) : undefined;
+  const seen =
+    seenBefore(app, command) ?? removalRefusal(app.tx, command) ?? full ?? refusalOf(app, command, parent === undefined ? "user" : "agent");
+  return (
+    seen ?? chatRefusal(app.tx, command) ?? countForUser(app, command) ?? addTask(app, command, parent === undefined ? {} : { parent })
+  );
+}
+
+/** Opens a task without any check. */
+export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRecord, "parent" | "scores">): CommandResult {
+  const { tx } = app;
+  const isChecked = origin.parent === undefined && origin.scores === undefined && checksMessages(tx);
+  const interrupts = command.whenBusy === "interrupt";
+  if (interrupts && !isChecked) interrupt(app, { id: command.task, conversation: command.conversation, place: Number.POSITIVE_INFINITY });
+  const before = enterChat(app, tx.conversation(command.conversation) ?? newConversation(command.conversation), command);
+  const task: TaskRecord = {
+    id: command.task,
+    conversation: command.conversation,
+    place: before.opened + 1,
+    key: command.key ?? null,
+    requestDigest: command.requestDigest,
+    openedAt: app.at,
+    deadlineAt: command.deadlineAt ?? null,
+    maxTransitions: command.maxTransitions,
+    ...(command.budgetUsd === undefined ? {} : { budget: { limitUsd: command.budgetUsd, spentUsd: 0 } }),
+    ...origin,
+    ...(before.chat === undefined ? {} : { chat: before.chat }),
+    ...(command.to === undefined ? {} : { to: command.to }),
+    ...(command.whenBusy === "steer" ? { steers: true as const } : {}),
+    ...(isChecked ? { check: { state: "open", ...(interrupts ? { interrupts } : {}) } } : {}),
+    ...labelsOf(command),
+    ...(command.traceparent && { traceparent: command.traceparent }),
+    ...(command.hasPage && { hasPage: command.hasPage }),
+    ...(command.startAt === undefined || command.startAt <= app.at ? {} : { startAt: command.startAt }),
+    strategy: command.strategy,
+    requires: command.requires ?? null,
+    phase: "queued",
+    status: "running",
+    step: null,
+    steps: 0,
+    handoffs: 0,
+    events: 0,
+    firstAgent: null,
+    endedAt: null,
+    output: null,
+    error: null,
+    agreement: null,
+    missing: null,
+    feedback: [],
+    resolutions: [],
+    isIndexed: true,
+  };
+  const input: InputRecord = {
+    input: command.input,
+    observations: command.observations,
+    facts: command.facts,
+    ...takeFiles(app, command),
+    embedding: command.embedding ?? null,
+    bytes: requestBytes(command),
+    ...(isChecked && command.history !== undefined ? { history: command.history } : {}),
+  };
+  tx.put(keys.input(task.id), input);
+  tx.put(keys.open(task.id), { openedAt: app.at });
+  if (command.key !== undefined) {
+    tx.put(keys.idempotency(command.key), { task: task.id, requestDigest: command.requestDigest, at: app.at });
+  }
+  tx.put(keys.conversationTask(before.id, task.place), { task: task.id });
+  countTask(app, task, 1);
+  if (task.parent === undefined) noteWriter(app, before.id, task.user);
+  const conversation = { ...before, opened: before.opened + 1, tasks: before.tasks + 1 };
+  const told = app.tell(task, { event: "accepted" });
+  if (task.startAt === undefined) takeTurn(app, told, conversation, command.assign);
+  else {
+    app.putTask({ ...told, status: "queued" });
+    app.putConversation(conversation);
+  }
+  return { ...ok, task: task.id, conversation: conversation.id, status: "running" };
+}
+
+/** Starts the task now, or queues it behind earlier ones. */
+function takeTurn(app: Application, task: TaskRecord, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+  if (conversation.queue.length === 0 && !isUnchecked(task) && isFree(app.tx, conversation)) {
+    startTask(app, task, conversation, picks);
+    return;
+  }
+  const queued = { ...conversation, queue: [...conversation.queue, task.id] };
+  app.putTask({ ...task, status: "queued" });
+  if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true) beginCheck(app, task, queued, picks);
+  else startIfFree(app, queued, picks);
+}
+
+/** Opens the check of a task's message (message-check.ts). The task stays in the queue. */
+function beginCheck(app: Application, task: TaskRecord, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+  const error = whyNobodyTakes(app, task);
+  if (error !== undefined) {
+    endTask(app, task, conversation, "failed", { error, picks });
+    return;
+  }
+  app.putConversation(conversation);
+  const step = newStep(CHECK_STEP, task.requires, task.to ?? firstAgent(app.tx, task, conversation), 1);
+  app.putTask(assignPicks(app, { ...task, phase: "open", status: "running", step }, picks));
+}
+
+/** The team may have changed while the task was queued. */
+function whyNobodyTakes(app: Application, task: TaskRecord): TaskError | undefined {
+  return task.scores === undefined ? (namedIsGone(app.tx, task) ?? unservable(app, task, task.requires)) : undefined;
+}
+
+/** The user now wants the newest task, so all earlier ones are cancelled. The queued ones come first, so that none of them starts. */
+export function interrupt(app: Application, { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">): void {
+  const { queue = [], busy = null } = app.tx.conversation(conversation) ?? {};
+  const error = { code: "TRIAD_INTERRUPTED", message: `task ${id} of the same conversation took its place` };
+  for (const earlier of [...queue, ...(busy === null ? [] : [busy])]) {
+    const before = app.tx.task(earlier);
+    if (before !== undefined && before.place < place && before.phase !== "ended" && before.undoing === undefined)
+      endTask(app, before, conversationOf(app, before), "cancelled", { error, picks: [] });
+  }
+}
+
+/** Starts a task whose start time has come. */
+export function startDue(app: Application, { task: id, assign: picks }: StartTask): CommandResult {
+  const task = app.tx.task(id);
+  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+  if (task.phase === "ended") return { outcome: "ended", task: id, status: task.status };
+  const { startAt, ...due } = task;
+  if (startAt === undefined) return { outcome: "duplicate", task: id, status: task.status };
+  if (startAt > app.at) return refused("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
+  takeTurn(app, due, conversationOf(app, task), picks);
+  return { ...ok, task: id };
+}
+
+/** The conversation with another running task. The one that waits has calls which no event shows yet. A model that does not know of them would make them again. */
+function takenBy(app: Application, before: ConversationRecord, task: string): ConversationRecord {
+  const waiting = before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
+  const known =
+    waiting?.phase === "open" ? withCalls(app, before, waiting, "The work on the message above waits, and goes on by itself.") : before;
+  return { ...known, busy: task };
+}
+
+/** Starts the task when its turn has come: adds its request to the transcript and opens its first step. */
+export function startTask(app: Application, task: TaskRecord, before: ConversationRecord, picks: readonly Assignment[]): void {
+  const input = app.tx.input(task.id);
+  if (input === undefined) throw new Error(`task ${task.id} has no input record`);
+  let conversation = takenBy(app, before, task.id);
+  for (const [n, heard] of input.observations.entries()) {
+    if (input.dropped?.includes(n) === true) continue;
+    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? heard;
+    conversation = app.append(conversation, { type: "observed", task: task.id, step: 0, ...heard, text, facts: {} });
+  }
+  const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
+  const after = "error" in set ? { task, conversation, facts: {} } : set;
+  // The user of a called task has not written its input.
+  const author = task.parent === undefined ? labelsOf(task) : {};
+  const said = { ...author, text: heardInput(input), facts: after.facts, ...(input.files === undefined ? {} : { files: input.files }) };
+  conversation = app.append(after.conversation, { type: "opened", task: task.id, step: 0, by: "user", ...said });
+  const started: TaskRecord = {
+    ...after.task,
+    ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
+    phase: "open",
+    status: "running",
+    step: newStep(1, task.requires, task.to ?? firstAgent(app.tx, task, conversation), membersOf(task)),
+  };
+  const error = "error" in set ? set.error : whyNobodyTakes(app, task);
+  if (error !== undefined) {
+    endTask(app, started, conversation, "failed", { error, picks });
+    return;
+  }
+  app.putConversation(conversation);
+  app.putTask(assignPicks(app, started, picks));
+}
+
+export interface Ending {
+  /** The step whose failure ends the task. The task can continue from there. */
+  readonly failedStep?: OpenStep;
+  readonly output?: Body;
+  readonly quality?: number;
+  readonly error?: TaskError;
+  readonly missing?: readonly number[];
+  /** Nothing is undone. */
+  readonly keepsWork?: true;
+  /** Its work has been undone, and the conversation knows of its calls. */
+  readonly isUndone?: true;
+  readonly picks: readonly Assignment[];
+}
+
+/**
+ * Ends a task and starts the next one of its conversation. The caller must not have stored `before` and `conversation` itself, and must have checked
+ * that the task has not ended, and does not undo its work: the first end in the log wins.
+ */
+export function endTask(app: Application, before: TaskRecord, earlier: ConversationRecord, status: EndStatus, ending: Ending): void {
+  const { tx } = app;
+  const step = ending.failedStep ?? before.step;
+  const conversation = ending.isUndone === true || isOutside(before) ? earlier : withCalls(app, earlier, before, "");
+  const undoes = status !== "completed" && ending.keepsWork !== true;
+  if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step })) return;
+  // The usage of a committed step was counted already, and the step is no longer open.
+  const task = before.step === null ? before : charged(before, paidInStep(tx, before.id, before.step) ?? NO_USAGE);
+  if (task.step !== null) {
+    voidOthers(app, task.step, -1);
+    removePartials(app, task.id);
+  }
+  const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);
+  const { shown: _, ...kept } = task;
+  const ended: TaskRecord = {
+    // An opened chat shows what was stopped.
+    ...(task.chat === undefined ? kept : task),
+    phase: "ended",
+    status,
+    step: null,
+    endedAt: app.at,
+    output: ending.output ?? null,
+    error: ending.error ?? null,
+    missing: ending.missing ?? null,
+    ...(endedStep === null ? {} : { failedStep: endedStep }),
+    ...(ending.quality === undefined ? {} : { quality: ending.quality }),
+  };
+  if (isInCheck(task)) app.over.push({ task: task.id, step: CHECK_STEP });
+  app.over.push({ task: task.id });
+  app.putTask(app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }));
+  countTask(app, ended, -1);
+  tx.remove(keys.open(task.id));
+  removeContext(app, task.id);
+  rememberExchange(app, ended, conversation.lastAgent ?? "");
+  if (task.scores === undefined) {
+    app.emit({ kind: "taskEnded", task: task.id, status });
+    scheduleRemoval(app, ended);
+  }
+  leaveConversation(
+    app,
+    ended,
+    conversation,
+    { ...ending, stopped: stoppedAnswer(task) },
+    !isOutside(task) && (task.phase === "open" || task.step !== null),
+  );
+}
+
+/** The task's open step is undone. An earlier step follows, or the task ends. */
+export function undoGoesOn(app: Application, before: TaskRecord, picks: readonly Assignment[]): void {
+  stepUndone(app, before, (task, { status, error, step, from: first = step }) => {
+    const from = first === null ? null : retriedStep(app, task, first);
+    const ending = { picks, isUndone: true as const, ...(error === null ? {} : { error }), ...(from === null ? {} : { failedStep: from }) };
+    endTask(app, task, conversationOf(app, task), status, ending);
+  });
+}
+
+function leaveConversation(
+  app: Application,
+  task: TaskRecord,
+  before: ConversationRecord,
+  { stopped, ...ending }: Ending & { readonly stopped: ReturnType<typeof stoppedAnswer> },
+  hasBegun: boolean,
+): void {
+  const queue = before.queue.filter((id) => id !== task.id);
+  if (!hasBegun) {
+    // The transcript contains nothing of this task. It is scored if its check has run.
+    if (task.check?.sees !== undefined) app.ended.push({ task: task.id, sees: task.check.sees });
+    startIfFree(app, { ...before, queue }, ending.picks);
+    return;
+  }
+  const text = task.refusal === "input" ? REFUSED : ending.error === undefined ? task.status : `${task.status}: ${ending.error.code}`;
+  const conversation = app.append(
+    { ...before, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
+    { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
+  );
+  app.ended.push({ task: task.id, sees: conversation.events });
+  // Another task may have started while this one waited for a person.
+  if (conversation.busy !== task.id) app.putConversation(conversation);
+  else startNext(app, { ...conversation, busy: null }, ending.picks);
+}
+
+export function conversationOf(app: Application, task: TaskRecord): ConversationRecord {
+  const conversation = app.tx.conversation(task.conversation);
+  if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
+  return conversation;
+}
+
+/** Called when a task starts to wait. If it waits for a person, the next task of its conversation starts. The same holds for its callers. */
+export function freeConversation(app: Application, task: TaskRecord): void {
+  const caller = task.parent === undefined ? undefined : app.tx.task(task.parent.task);
+  if (caller !== undefined && caller.phase !== "ended") freeConversation(app, caller);
+  const conversation = conversationOf(app, task);
+  if (conversation.queue.length > 0 && isFree(app.tx, conversation)) startNext(app, conversation, []);
+}
+
+/** Starts the first queued task, unless another one runs. Stores the conversation in both cases. */
+export function startIfFree(app: Application, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+  if (isFree(app.tx, conversation)) startNext(app, conversation, picks);
+  else app.putConversation(conversation);
+}
+
+/** A check that waits for a person, or that is being undone, holds nobody back. */
+function firstInQueue({ tx }: Application, { queue }: ConversationRecord): TaskRecord | undefined {
+  for (const id of queue) {
+    const task = tx.task(id);
+    if (task !== undefined && !(isOutside(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))) return task;
+  }
+  return undefined;
+}
+
+/** Starts the first queued task or its check, if any. Stores the conversation in both cases. */
+function startNext(app: Application, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+  const next = firstInQueue(app, conversation);
+  const queue = conversation.queue.filter((id) => id !== next?.id);
+  if (next === undefined || (isUnchecked(next) && next.step !== null)) app.putConversation(conversation);
+  else if (isUnchecked(next)) beginCheck(app, next, conversation, picks);
+  else if (next.step === null) startTask(app, next, { ...conversation, queue }, picks);
+  else {
+    app.putConversation(takenBy(app, { ...conversation, queue }, next.id));
+    app.putTask(assignPicks(app, { ...next, phase: "open", status: openStatus(app.tx, next) }, picks));
+  }
+}
+
+/** Continues a task whose step may go on: now, or before all queued tasks once the running one has ended. Stores the task and returns its status. */
+export function resumeTask(app: Application, before: TaskRecord, picks: readonly Assignment[]): TaskStatus {
+  const task: TaskRecord = { ...before, status: openStatus(app.tx, before) };
+  const conversation = conversationOf(app, task);
+  if (isOutside(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
+    const { queue } = conversation;
+    if (isOutside(task)) app.putConversation({ ...conversation, queue: queue.includes(task.id) ? queue : [...queue, task.id] });
+    else if (conversation.busy !== task.id) app.putConversation(takenBy(app, conversation, task.id));
+    app.putTask(assignPicks(app, task, picks));
+    return task.status;
+  }
+  app.putConversation({ ...conversation, queue: [task.id, ...conversation.queue.filter((id) => id !== task.id)] });
+  const status = task.status === "waiting" ? "waiting" : "queued";
+  app.putTask({ ...task, phase: "queued", status });
+  return status;
+}

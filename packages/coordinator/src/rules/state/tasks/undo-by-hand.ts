@@ -1,0 +1,60 @@
+/** If a step can't even start to undo its work, a person is asked to do it. Its agent may be gone, or its code may end its thread each time. */
+import { limits, type TaskError } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { EffectRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { journalOf, putJournal } from "../store/journal.ts";
+import { announced } from "./announce-question.ts";
+import { replaceMember, voidOthers } from "./assignment.ts";
+import { freeConversation } from "./task-lifecycle.ts";
+import { canUndo } from "./undoable.ts";
+
+const WHY_LENGTH_MAX = 500;
+
+export function askIfAgentIsGone(app: Application, id: string): void {
+  const task = app.tx.task(id);
+  const agent = task?.undoing === undefined ? undefined : task.step?.members.at(-1)?.agent;
+  if (task === undefined || agent == null || app.tx.agent(agent) !== undefined) return;
+  askToUndo(app, task, { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${agent}" is no longer in the team` });
+}
+
+/** The answer ends the undo of this step. `--repeat` starts it again. */
+export function askToUndo(app: Application, task: TaskRecord, why: TaskError): void {
+  const { step } = task;
+  const member = step?.members.at(-1);
+  if (step === null || member === undefined) throw new Error(`task ${task.id} undoes nothing`);
+  // The undo has not found its first step yet.
+  if (app.tx.get(keys.postponed(task.id)) !== undefined && member.state === "finished") return;
+  const place = { task: task.id, step: step.n, member: member.member };
+  const effects = app.tx.effects(task.id, step.n, member.member);
+  if (member.state === "parked" && effects.some(({ undoes, state }) => undoes === "step" && state === "asked")) return;
+  const calls = effects.filter((effect) => canUndo(app.tx, effect)).map(({ name, n }) => `"${name}" (effect ${n})`);
+  const question =
+    `Step ${step.n} could not undo its work: ${why.message.slice(0, WHY_LENGTH_MAX)}. ` +
+    `Undo these calls yourself, unless the task shows their undo, and then say so: ${calls.join(", ")}`;
+  const journal = journalOf(app.tx, place);
+  putJournal(app, place, { ...journal, count: journal.count + 1, undos: (journal.undos ?? 0) + 1 });
+  const record: EffectRecord = {
+    n: Math.max(0, ...effects.map(({ n }) => n)) + 1,
+    kind: "question",
+    name: "undo the step by hand",
+    inputDigest: "",
+    onDoubt: "ask",
+    question: question.slice(0, limits.QUESTION_LENGTH_MAX),
+    round: 0,
+    fence: member.fence,
+    attempt: member.attempt,
+    state: "asked",
+    outcome: null,
+    startedAt: app.at,
+    undoes: "step",
+  };
+  app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
+  app.emit({ kind: "journal", task: task.id, outcome: "asked" });
+  voidOthers(app, step, -1);
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  const parked = replaceMember(announced(app, { ...task, step }, member, record), { ...rest, state: "parked", fence: 0, workerToken: 0 });
+  const waiting: TaskRecord = { ...parked, status: "waiting" };
+  app.putTask(waiting);
+  freeConversation(app, waiting);
+}

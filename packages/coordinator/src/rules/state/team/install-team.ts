@@ -1,0 +1,110 @@
+/** Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can take any more are ended. */
+
+import { type AgentManifest, SCORING_AGENT, type SkillStatistics, type TeamManifest } from "@triad/protocol";
+import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
+import { initialStatistics } from "../../routing/statistics.ts";
+import { forgetVariants } from "../learning/arms.ts";
+import { keys } from "../records/keys.ts";
+import type { AgentRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { failWhatIsGone } from "./gone-agents.ts";
+
+/** An agent that exists only in another version whose workers are still running. */
+export interface Extra {
+  readonly manifest: AgentManifest;
+  readonly prototypes: readonly Uint8Array[];
+}
+
+/** @param manifest its alpha must have been checked against the bound already */
+export function install(app: Application, manifest: TeamManifest, digest: string, extras: readonly Extra[] = []): void {
+  const { tx } = app;
+  // The scoring agent has a record, but is not among the team's agents. Only the current version has it.
+  const hadScores = tx.agent(SCORING_AGENT)?.manifest.scores !== undefined;
+  const before = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
+  const names = manifest.agents.flatMap(({ name, scores }) => (scores === undefined ? [name] : []));
+  for (const agent of manifest.agents) {
+    const declared = Object.hasOwn(manifest.prototypes, agent.name) ? (manifest.prototypes[agent.name] ?? []) : [];
+    tx.put(keys.agent(agent.name), agentRecord(agent, declared, tx.agent(agent.name)));
+  }
+  for (const extra of extras) {
+    const known = tx.agent(extra.manifest.name);
+    if (known === undefined) tx.put(keys.agent(extra.manifest.name), agentRecord(extra.manifest, extra.prototypes, undefined));
+  }
+  const added = extras.map((extra) => extra.manifest.name);
+  const { lambda, beta, experiment } = manifest.negotiation;
+  const alpha = resolveAlpha(manifest.negotiation);
+  if (!alpha.ok) throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
+  const declared = experiment !== undefined && experiment.edges.length > 0;
+  const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
+  tx.put(keys.team, {
+    name: manifest.name,
+    digest,
+    skills: manifest.skills,
+    negotiation: manifest.negotiation,
+    alpha: alpha.alpha,
+    lipschitzBound: declared ? declaredBound(experiment.edges, lambda, beta) : 2 * lambda + beta,
+    idf: manifest.idf,
+    agents: [...names, ...added],
+    ...(added.length === 0 ? {} : { extras: added }),
+    ...(entry === undefined ? {} : { entry }),
+    ...(manifest.userRetentionMs === undefined ? {} : { userRetentionMs: manifest.userRetentionMs }),
+    ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
+  });
+  const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
+  endWhatIsGone(
+    app,
+    before.filter((name) => !stays.has(name)),
+  );
+}
+
+/** Removes these agents from the team. */
+export function dropExtras(app: Application, gone: readonly string[]): void {
+  const team = app.tx.team();
+  if (team === undefined || gone.length === 0) return;
+  const { extras = [], ...rest } = team;
+  const left = new Set(gone);
+  const staying = extras.filter((name) => !left.has(name));
+  const agents = team.agents.filter((name) => !left.has(name));
+  app.tx.put(keys.team, { ...rest, agents, ...(staying.length === 0 ? {} : { extras: staying }) });
+  endWhatIsGone(app, gone);
+}
+
+function endWhatIsGone(app: Application, gone: readonly string[]): void {
+  for (const name of gone) {
+    app.tx.remove(keys.agent(name));
+    forgetVariants(app, name);
+    if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
+  }
+  failWhatIsGone(app, gone);
+}
+
+const FORMER_SKILLS_MAX = 64;
+
+/** Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill starts with its declared quality. */
+function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], before: AgentRecord | undefined): AgentRecord {
+  const skills: Record<string, SkillStatistics> = {};
+  const learned = new Map(Object.entries({ ...before?.formerSkills, ...before?.skills }));
+  for (const skill of Object.keys(manifest.capabilities).sort()) {
+    skills[skill] = learned.get(skill) ?? initialStatistics(manifest.capabilities[skill] ?? 0);
+    learned.delete(skill);
+  }
+  const former = [...learned].filter(([, { samples }]) => samples > 0).slice(-FORMER_SKILLS_MAX);
+  const sameExamples = before !== undefined && JSON.stringify(before.manifest.examples) === JSON.stringify(manifest.examples);
+  return {
+    manifest,
+    skills,
+    ...(former.length === 0 ? {} : { formerSkills: Object.fromEntries(former) }),
+    prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : declared,
+    profile: before?.profile ?? new Uint8Array(0),
+    steps: before?.steps ?? 0,
+    ...(before?.latest === undefined ? {} : { latest: before.latest }),
+    ...(before?.failures === undefined ? {} : { failures: before.failures }),
+    ...(before?.handedTo === undefined ? {} : { handedTo: before.handedTo }),
+    ...(before?.versions === undefined ? {} : { versions: before.versions }),
+  };
+}
+
+/** The unfinished tasks that don't rest. */
+export function openTasks({ tx }: Application): readonly TaskRecord[] {
+  return [...tx.list(keys.opens).keys()].flatMap((key) => tx.task(key.slice(keys.opens.length)) ?? []);
+}

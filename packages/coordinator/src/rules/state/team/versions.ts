@@ -1,0 +1,249 @@
+/**
+ * Manages versions of a team that run at the same time: which one is current, when unused ones are dropped, and when a failing one is replaced by its
+ * predecessor.
+ *
+ * V1: A version never seen before takes over as soon as a worker brings it. A known one takes over by itself only if the current version has no
+ * worker left.
+ * V2: Agents of other versions stay in the team while those versions have workers, and for VERSION_EMPTY_MS after that.
+ * V3: The agents of the current version are stored under `agent/`, those of the others under `vagent/`.
+ */
+import { limits, type TeamManifest } from "@triad/protocol";
+import { holdRetention } from "../conversations/memory-retention.ts";
+import { keys } from "../records/keys.ts";
+import type { VersionRecord } from "../records/version-records.ts";
+import type { Application } from "../store/application.ts";
+import { noteRollout } from "../store/history.ts";
+import type { Transaction } from "../store/transaction.ts";
+import { versionOf } from "../store/version-choice.ts";
+import { dropExtras, type Extra, install } from "./install-team.ts";
+
+export interface NewVersion {
+  readonly id: string;
+  readonly digest: string;
+  readonly manifest: TeamManifest;
+  readonly warning?: string;
+}
+
+/** Versions with a worker that is running or draining. */
+function versionsWithWorkers(tx: Transaction): ReadonlySet<string> {
+  return new Set(tx.workers().flatMap((worker) => (worker.state === "down" ? [] : [versionOf(tx, worker)])));
+}
+
+const kept = (known: readonly string[], version: string): readonly string[] =>
+  [...known.filter((one) => one !== version), version].slice(-limits.VERSIONS_KNOWN);
+
+function recordOf(app: Application, { id, digest, manifest, warning }: NewVersion): VersionRecord {
+  const { agents, prototypes: _prototypes, ...team } = manifest;
+  const names = agents.map(({ name }) => name);
+  const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
+  return { id, at: app.tx.version(id)?.at ?? app.at, digest, team, agents: names, entry, ...(warning === undefined ? {} : { warning }) };
+}
+
+/** Records the existing team as version `id` when versions are used for the first time. */
+export function begin(app: Application, id: string): void {
+  const { tx } = app;
+  const team = tx.team();
+  if (team === undefined || tx.rollout() !== undefined) return;
+  const { name, skills, negotiation, idf, digest, agents } = team;
+  tx.put(keys.version(id), { id, at: app.at, digest, team: { name, skills, negotiation, idf }, agents });
+  tx.put(keys.rollout, { current: id, share: 1, since: app.at, known: [id] });
+}
+
+/** Saves the agents of the current team as those of version `id` (V3). */
+function saveAgents(app: Application, id: string, names: readonly string[]): void {
+  for (const name of names) {
+    const agent = app.tx.agent(name);
+    if (agent !== undefined) app.tx.put(keys.versionAgent(id, name), { manifest: agent.manifest, prototypes: agent.prototypes });
+  }
+}
+
+/** The manifest of a version that is not the current one, or undefined if it is no longer known. */
+function savedManifest(tx: Transaction, id: string): { readonly manifest: TeamManifest; readonly digest: string } | undefined {
+  const version = tx.version(id);
+  if (version === undefined) return undefined;
+  const agents = version.agents.flatMap((name) => tx.versionAgent(id, name) ?? []);
+  const prototypes = Object.fromEntries(agents.map((agent) => [agent.manifest.name, agent.prototypes]));
+  return { digest: version.digest, manifest: { ...version.team, agents: agents.map(({ manifest }) => manifest), prototypes } };
+}
+
+/** The manifest of any version with this digest, whatever its code. */
+export function declaredOf(tx: Transaction, digest: string): TeamManifest | undefined {
+  const like = tx.versions().find((version) => version.digest === digest);
+  if (like === undefined) return undefined;
+  if (like.id !== tx.rollout()?.current) return savedManifest(tx, like.id)?.manifest;
+  const agents = like.agents.flatMap((name) => tx.agent(name) ?? []);
+  const prototypes = Object.fromEntries(agents.map((agent) => [agent.manifest.name, agent.prototypes]));
+  return { ...like.team, agents: agents.map(({ manifest }) => manifest), prototypes };
+}
+
+/** Accepts the version of a worker that registered before the level rose, or whose version was dropped meanwhile. Returns false if it is unknown. */
+export function adopt(app: Application, id: string, digest: string): boolean {
+  const { tx } = app;
+  if (tx.rollout() === undefined && tx.team()?.digest === digest) begin(app, id);
+  if (tx.version(id) !== undefined) return true;
+  const rollout = tx.rollout();
+  const like = tx.versions().find((version) => version.digest === digest);
+  if (rollout === undefined || like === undefined) return false;
+  tx.put(keys.version(id), { ...like, id });
+  if (like.id === rollout.current) saveAgents(app, id, like.agents);
+  else for (const name of like.agents) copyAgent(tx, like.id, id, name);
+  const isNamed = rollout.before === like.id && like.id === digest;
+  tx.put(keys.rollout, { ...rollout, known: kept(rollout.known, id), ...(isNamed ? { before: id } : {}) });
+  return true;
+}
+
+function copyAgent(tx: Transaction, from: string, to: string, name: string): void {
+  const agent = tx.versionAgent(from, name);
+  if (agent !== undefined) tx.put(keys.versionAgent(to, name), agent);
+}
+
+/** A worker brings a version without a record. V1 decides whether it takes over. */
+export function arrive(app: Application, version: NewVersion, share: number): void {
+  const { tx } = app;
+  const rollout = tx.rollout();
+  if (rollout === undefined || !rollout.known.includes(version.id) || versionsWithWorkers(tx).size === 0) {
+    takeOver(app, version, share);
+    return;
+  }
+  tx.put(keys.version(version.id), recordOf(app, version));
+  for (const manifest of version.manifest.agents) {
+    const prototypes = Object.hasOwn(version.manifest.prototypes, manifest.name) ? (version.manifest.prototypes[manifest.name] ?? []) : [];
+    tx.put(keys.versionAgent(version.id, manifest.name), { manifest, prototypes });
+  }
+}
+
+/** Applies V1 to a version that has a record. */
+export function comeBack(app: Application, id: string): void {
+  if (app.tx.rollout()?.current !== id && versionsWithWorkers(app.tx).size === 0) direct(app, id, 1);
+}
+
+/** Makes a known version the current one, or changes its share. Returns false if it is unknown. */
+export function direct(app: Application, id: string, share: number): boolean {
+  const { tx } = app;
+  const rollout = tx.rollout();
+  if (rollout?.current === id) {
+    holdRetention(app);
+    const isAlone = rollout.before === undefined || !versionsWithWorkers(tx).has(rollout.before);
+    tx.put(keys.rollout, { ...rollout, share: isAlone ? 1 : share, since: app.at });
+    if (tx.rollout()?.share !== rollout.share) noteRollout(app);
+    app.emit({ kind: "team" });
+    return true;
+  }
+  const saved = savedManifest(tx, id);
+  if (saved === undefined) return false;
+  takeOver(app, { id, ...saved }, share);
+  return true;
+}
+
+/** Follows V1: a process of another version replaced the last worker of the current one. That is an update, not a crash. */
+export function replacedBy(app: Application, replaced: string, version: string): void {
+  const current = app.tx.rollout()?.current;
+  if (replaced === current && version !== current && !versionsWithWorkers(app.tx).has(replaced)) direct(app, version, 1);
+}
+
+function takeOver(app: Application, version: NewVersion, share: number): void {
+  const { tx } = app;
+  const rollout = tx.rollout();
+  const leaving = rollout === undefined ? undefined : tx.version(rollout.current);
+  holdRetention(app);
+  if (leaving !== undefined) {
+    saveAgents(app, leaving.id, leaving.agents);
+    // A record of level 3 lacks it.
+    tx.put(keys.version(leaving.id), { ...leaving, entry: tx.team()?.entry ?? null });
+  }
+  for (const name of tx.version(version.id)?.agents ?? []) tx.remove(keys.versionAgent(version.id, name));
+  tx.put(keys.version(version.id), recordOf(app, version));
+  const running = versionsWithWorkers(tx);
+  for (const { id, agents } of tx.versions()) if (id !== version.id && !running.has(id)) forget(tx, id, agents);
+  // A version that was only tried with a share is not the one that the next version falls back to.
+  const proven = rollout === undefined ? undefined : rollout.share === 1 ? rollout.current : (rollout.before ?? rollout.current);
+  // Going back to the previous version for all tasks leaves none for the version that it replaces.
+  const isReturn = version.id === rollout?.before && share === 1;
+  const before = proven !== undefined && !isReturn && proven !== version.id && running.has(proven) ? proven : undefined;
+  tx.put(keys.rollout, {
+    current: version.id,
+    ...(before === undefined ? {} : { before, trial: { failures: 0 } }),
+    share: before === undefined ? 1 : share,
+    since: app.at,
+    known: kept(rollout?.known ?? [], version.id),
+    ...(rollout?.takenBack === undefined || rollout.takenBack.version === version.id ? {} : { takenBack: rollout.takenBack }),
+  });
+  noteRollout(app);
+  install(app, version.manifest, version.digest, extrasOf(tx, version));
+  app.emit({ kind: "team" });
+}
+
+/** Follows V2. */
+function extrasOf(tx: Transaction, { id, manifest }: NewVersion): readonly Extra[] {
+  const own = new Set(manifest.agents.map(({ name }) => name));
+  const extras = new Map<string, Extra>();
+  for (const other of tx.versions()) {
+    if (other.id === id) continue;
+    for (const name of other.agents) {
+      const agent = own.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
+      if (agent !== undefined && agent.manifest.scores === undefined) extras.set(name, agent);
+    }
+  }
+  return [...extras.values()];
+}
+
+function forget(tx: Transaction, id: string, agents: readonly string[]): void {
+  for (const name of agents) tx.remove(keys.versionAgent(id, name));
+  tx.remove(keys.version(id));
+}
+
+/** Applies V1 and V2. Called when workers came or went, or when a version has been without workers for long enough. */
+export function followWorkers(app: Application): void {
+  const { tx } = app;
+  const current = tx.rollout()?.current;
+  if (current === undefined) return;
+  const running = versionsWithWorkers(tx);
+  let oldest: number | undefined;
+  for (const version of tx.versions()) {
+    const { emptyAt = app.at, ...rest } = version;
+    if (running.has(version.id)) {
+      if (version.emptyAt !== undefined) tx.put(keys.version(version.id), rest);
+      continue;
+    }
+    if (version.emptyAt === undefined) tx.put(keys.version(version.id), { ...rest, emptyAt });
+    const isDue = emptyAt + limits.VERSION_EMPTY_MS <= app.at;
+    // A team without any workers stays the team, because they will come back.
+    if (version.id === current && running.size === 0) continue;
+    if (!isDue) oldest = Math.min(oldest ?? emptyAt, emptyAt);
+    else if (version.id !== current) giveUp(app, version);
+    else if (succeed(app, running)) {
+      followWorkers(app);
+      return;
+    }
+  }
+  const { emptyVersion, ...meta } = tx.meta();
+  if (emptyVersion !== oldest) tx.put(keys.meta, { ...meta, ...(oldest === undefined ? {} : { emptyVersion: oldest }) });
+}
+
+/** The current version has no workers any more. The latest version that has some replaces it. */
+function succeed(app: Application, running: ReadonlySet<string>): boolean {
+  const next = app.tx
+    .versions()
+    .filter(({ id }) => running.has(id))
+    .sort((a, b) => b.at - a.at)[0];
+  return next !== undefined && direct(app, next.id, 1);
+}
+
+/** Drops a version (V2). */
+function giveUp(app: Application, { id, agents }: VersionRecord): void {
+  const { tx } = app;
+  holdRetention(app);
+  forget(tx, id, agents);
+  const rollout = tx.rollout();
+  if (rollout?.before === id) {
+    const { before: _before, trial: _trial, ...rest } = rollout;
+    tx.put(keys.rollout, { ...rest, share: 1 });
+    if (rest.share < 1) noteRollout(app);
+  }
+  const others = new Set(tx.versions().flatMap((version) => version.agents));
+  dropExtras(
+    app,
+    (tx.team()?.extras ?? []).filter((name) => !others.has(name)),
+  );
+  app.emit({ kind: "team" });
+}

@@ -1,0 +1,35 @@
+/** Requests whose senders name no idempotency key, as in most protocols for chats. */
+import { z } from "zod";
+import { SHOWN_LENGTH_MAX } from "../limits.ts";
+import { id, optional, type Shape, text } from "../wire/schema-parts.ts";
+import { chatPlaceSchema } from "./chats.ts";
+
+/** SHA-256 in hex. */
+const digest = text(64);
+
+export const sender = z.object({
+  /** Digest of the whole request and its sender. */
+  digest,
+  /** Digest of the sender and what was said so far. The next message of the chat finds this task by it. */
+  chat: digest,
+  /** The sender says that it repeats an earlier request. It gets the latest task of that request. */
+  repeats: optional(z.literal(true)),
+  /** The task must come right after this one in its conversation. Otherwise it is refused with TRIAD_TASK_CONFLICT. */
+  follows: optional(id),
+  /** The task is a message of a stored chat. From feature level 4. */
+  place: optional(chatPlaceSchema),
+});
+/** A request without an idempotency key. If an equal one lost its connection before the answer was complete, this one gets its task. */
+export interface RequestSender extends Shape<typeof sender> {}
+
+export const noteRequest = z.object({
+  type: z.literal("NoteRequest"),
+  digest,
+  task: id,
+  /** The connection broke before the answer was complete. */
+  isLeft: z.boolean(),
+  /** Text that the request got, for a next one that brings no history. From feature level 3. */
+  shown: optional(text(SHOWN_LENGTH_MAX)),
+});
+/** Notes the task that a request got. See RequestSender. From feature level 2. */
+export interface NoteRequest extends Shape<typeof noteRequest> {}

@@ -1,0 +1,21 @@
+/** The commands that decide when records are removed. */
+import { z } from "zod";
+import { who } from "../api/access.ts";
+import { id, optional, type Shape, whole } from "../wire/schema-parts.ts";
+
+export const setConfig = z.object({
+  type: z.literal("SetConfig"),
+  retentionMs: optional(whole),
+  keyTtlMs: optional(whole),
+  /** Makes the cluster an experiment, for good. Allowed only before its first team. */
+  experiment: optional(z.literal(true)),
+});
+export interface SetConfig extends Shape<typeof setConfig> {}
+
+export const forgetConversation = z.object({ type: z.literal("ForgetConversation"), conversation: id, who });
+/** Removes a conversation with its tasks and those that they called. All of them must have ended. From feature level 2. */
+export interface ForgetConversation extends Shape<typeof forgetConversation> {}
+
+export const tick = z.object({ type: z.literal("Tick") });
+/** Advances log time and removes expired records. */
+export interface Tick extends Shape<typeof tick> {}

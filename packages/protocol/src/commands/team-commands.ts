@@ -1,0 +1,62 @@
+/** The commands about the team and its workers. */
+import { z } from "zod";
+import { who } from "../api/access.ts";
+import * as limits from "../limits.ts";
+import { manifestSchema } from "../team/triple.ts";
+import { optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
+
+/** SHA-256 in hex. */
+const digest = text(64);
+/** In (0, 1]. */
+const shareOfTasks = z.number().gt(0).max(1);
+
+export const registerTeam = z.object({
+  type: z.literal("RegisterTeam"),
+  /** Absent if the manifest was staged in parts. */
+  manifest: optional(manifestSchema),
+  /** Digest of the canonical manifest. */
+  digest,
+  /** Version of manifest and code. From feature level 1, like `share`. If absent, the digest is used. */
+  version: optional(token),
+  /** Share of the tasks for a new version. If absent: all. */
+  share: optional(shareOfTasks),
+});
+export interface RegisterTeam extends Shape<typeof registerTeam> {}
+
+export const shareVersion = z.object({ type: z.literal("ShareVersion"), version: token, share: shareOfTasks, who });
+/** Splits the tasks between two versions of the team: this one gets `share`, and the one that had them before gets the rest. */
+export interface ShareVersion extends Shape<typeof shareVersion> {}
+
+export const stageTeam = z.object({
+  type: z.literal("StageTeam"),
+  /** Digest of the whole manifest. */
+  digest,
+  /** From 0. */
+  part: whole,
+  parts: z.number().int().min(1).max(limits.MANIFEST_PARTS_MAX),
+  /** The manifest with some of its agents and their prototypes, in order. */
+  manifest: manifestSchema,
+});
+/** Part of a manifest that is too large for one command. RegisterTeam then turns the parts into the team. */
+export interface StageTeam extends Shape<typeof stageTeam> {}
+
+export const registerWorker = z.object({
+  type: z.literal("RegisterWorker"),
+  worker: token,
+  bootId: token,
+  digest,
+  pid: whole,
+  threads: whole.max(4096),
+  http: text(512),
+  /** Version of the team that it runs. From feature level 1. A running process may report it later, when the level is raised. */
+  version: optional(token),
+  /** Whether its team has guardrails for messages. Absent if it knows no checks. From feature level 4, so it may be reported later too. */
+  checksMessages: optional(z.boolean()),
+});
+export interface RegisterWorker extends Shape<typeof registerWorker> {}
+
+export const drainWorker = z.object({ type: z.literal("DrainWorker"), worker: token, who });
+export interface DrainWorker extends Shape<typeof drainWorker> {}
+
+export const workerLost = z.object({ type: z.literal("WorkerLost"), worker: token, token: whole, reason: z.enum(["silent", "left"]) });
+export interface WorkerLost extends Shape<typeof workerLost> {}

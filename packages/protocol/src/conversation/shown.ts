@@ -1,0 +1,34 @@
+/** What a step shows beside its text, as its worker sends and records it. From feature level 4. */
+
+import type { DataPart } from "../api/parts.ts";
+import type { Json } from "../text/json.ts";
+
+/** What a page gets beside an agent's text and tool calls. */
+export interface Show {
+  /** The thoughts of its model. */
+  readonly reasoning?: boolean;
+  /** The agents that it calls, with their texts and tool calls. */
+  readonly calls?: boolean;
+}
+
+export type ShownData = Pick<DataPart, "name" | "data" | "key">;
+
+/** The result of an effect of the kind `data`. `after` is the `seq` of the last result that the code had got then. */
+export type RecordedData = ShownData & { readonly after: number };
+
+/** One line of the `parts` of live events. */
+export type LivePart =
+  | (ShownData & { readonly type: "data" })
+  | { readonly type: "progress"; readonly toolCall: string; readonly output: Json };
+
+/** Between two thoughts of one answer. */
+export const THOUGHT_GAP = "\n\n";
+
+/** The thoughts in the parts of a model's answer: those before its text, and all of them. */
+export function thoughtsIn(given: unknown): { readonly first: string; readonly all: string } {
+  const parts = (Array.isArray(given) ? given : []) as readonly { readonly type: string; readonly text?: string }[];
+  const said = parts.filter(({ type, text = "" }) => (type === "reasoning" || type === "text") && text !== "");
+  const joined = (some: typeof said): string => some.flatMap(({ type, text }) => (type === "reasoning" ? text : [])).join(THOUGHT_GAP);
+  const textAt = said.findIndex(({ type }) => type === "text");
+  return { first: joined(textAt === -1 ? said : said.slice(0, textAt)), all: joined(said) };
+}

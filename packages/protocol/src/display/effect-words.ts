@@ -1,0 +1,47 @@
+/** Describes a step's effects for people. The page and the terminal use the same words. */
+import type { AttemptView, EffectView, WaitingView } from "../api/api-types.ts";
+import { effectKind, textOf } from "../tasks/effect-kinds.ts";
+
+export interface EffectWords {
+  /** "model call", "tool refund", "question", or the name that the agent chose. */
+  readonly title: string;
+  /** The prompt, the question, or the input as JSON text. Empty if there was none. */
+  readonly input: string;
+  /** The answer or the result. Empty if there is none yet. */
+  readonly output: string;
+}
+
+export function effectWords(effect: EffectView): EffectWords {
+  const { input = "", output, question } = effect;
+  const kind = effectKind(effect);
+  return {
+    title: kind.title(effect),
+    input: kind.input?.(input) ?? question ?? (input === "null" ? "" : input),
+    output: output === undefined ? "" : (kind.output ?? textOf)(output),
+  };
+}
+
+/** Who answered a question: the name that came with the answer, and the checked sender. */
+export function answererOf({ answeredBy, sentBy }: Pick<EffectView, "answeredBy" | "sentBy">): string | undefined {
+  if (answeredBy === undefined) return sentBy === "unchecked" ? undefined : sentBy;
+  return sentBy === undefined || sentBy === answeredBy ? answeredBy : `${answeredBy} (${sentBy})`;
+}
+
+/** The question for a person. For a call in doubt, asks what happened. */
+export function questionWords({ question, name }: Pick<WaitingView, "question" | "name">): string {
+  return question ?? `Was "${name}" called, and what did it return?`;
+}
+
+/** The fields that tell when a step began. `startedAt` belongs to its latest start. */
+interface BegunStep {
+  readonly startedAt?: string;
+  readonly effects?: readonly EffectView[];
+  readonly failedAttempts?: readonly AttemptView[];
+}
+
+/** When the step first began, over all its starts, in milliseconds since the epoch. NaN if it has not begun. */
+export function begunAt({ startedAt, effects = [], failedAttempts = [] }: BegunStep): number {
+  const moments = [startedAt, ...[...effects, ...failedAttempts].map((one) => one.startedAt)];
+  const first = Math.min(...moments.flatMap((at) => (at === undefined ? [] : [Date.parse(at)])));
+  return Number.isFinite(first) ? first : Number.NaN;
+}

@@ -1,0 +1,49 @@
+/** Formats numbers for people, always with their unit. Used by the page and the terminal. */
+import type { Usage } from "../api/api-types.ts";
+
+const SECOND = 1_000;
+const MINUTE = 60 * SECOND;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+
+/** Three significant digits without trailing zeros: 0.123, 12.3, 1,230. */
+export function number(value: number): string {
+  if (!Number.isFinite(value)) return "–";
+  const size = Math.abs(value);
+  const decimals = size === 0 || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : 3;
+  // A real minus sign, because a hyphen is hard to see in a column of numbers.
+  return Number(value.toFixed(decimals)).toLocaleString("en-GB", { maximumFractionDigits: 3 }).replace("-", "−");
+}
+
+export const whole = (value: number): string => Math.round(value).toLocaleString("en-GB");
+
+/** Small amounts keep two digits, such as $0.000042. */
+export function usd(value: number): string {
+  if (value === 0) return "$0";
+  return `$${value < 0.01 ? value.toLocaleString("en-GB", { minimumSignificantDigits: 2, maximumSignificantDigits: 2 }) : value.toFixed(2)}`;
+}
+
+/** Tokens cost nothing only if their model has no `price`. */
+export function costWords({ tokensIn, tokensOut, costUsd }: Usage): string {
+  return costUsd === 0 && tokensIn + tokensOut > 0 ? "unknown cost" : usd(costUsd);
+}
+
+export function duration(ms: number): string {
+  if (!Number.isFinite(ms)) return "–";
+  if (ms < SECOND) return `${number(ms)} ms`;
+  if (ms < MINUTE) return `${number(ms / SECOND)} s`;
+  if (ms < HOUR) return `${Math.floor(ms / MINUTE)} min ${Math.floor((ms % MINUTE) / SECOND)} s`;
+  if (ms < DAY) return `${Math.floor(ms / HOUR)} h ${Math.floor((ms % HOUR) / MINUTE)} min`;
+  return `${Math.floor(ms / DAY)} d ${Math.floor((ms % DAY) / HOUR)} h`;
+}
+
+export const plural = (count: number, one: string, many = `${one}s`): string => `${whole(count)} ${count === 1 ? one : many}`;
+
+/** The time left until a deadline, rounded down: "in 19 min". */
+export function dueWords(dueAt: string | undefined, now: number): string {
+  if (dueAt === undefined) return "no deadline";
+  const ms = Date.parse(dueAt) - now;
+  if (ms < SECOND) return "now";
+  const [size, unit] = ms < MINUTE ? [SECOND, "s"] : ms < 2 * HOUR ? [MINUTE, "min"] : ms < 2 * DAY ? [HOUR, "h"] : [DAY, "d"];
+  return `in ${Math.floor(ms / size)} ${unit}`;
+}

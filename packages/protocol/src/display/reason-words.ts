@@ -1,0 +1,26 @@
+/** Why the router chose an agent. The page and the terminal use the same words. */
+import type { RouteReason } from "../tasks/enums.ts";
+import type { RoutingDecision } from "../tasks/task.ts";
+
+/** A decision's `rule` says more than its `reason`. */
+type Reason = RouteReason | NonNullable<RoutingDecision["rule"]>;
+
+const REASONS: Readonly<Record<Reason, string>> = {
+  best: "the best score",
+  nearTie: "one of several with nearly the best score",
+  incumbent: "it was the previous agent, and no other was clearly better",
+  only: "no other agent can take it",
+  deferred: "a model or the user chooses the agent",
+  fallback: "no other agent fits the text",
+  entry: "it is the entry of the team",
+  keeps: "it answered last, and keeps the conversation",
+  named: "it was requested by name",
+  explore: "chosen to learn how good it is",
+  ensemble: "one of several that answer together",
+  retry: "a further attempt after a failure",
+  lost: "started again after its worker was lost",
+};
+
+export function reasonInWords(reason: string): string {
+  return Object.hasOwn(REASONS, reason) ? REASONS[reason as Reason] : reason;
+}

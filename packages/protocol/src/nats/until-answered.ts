@@ -1,0 +1,117 @@
+/**
+ * Repeats a request until a coordinator answers it. Everything that needs the leader asks in this way: requests of clients, reads, changes of members,
+ * and whatever workers send.
+ *
+ * - A1: First, the coordinator that `whom` returns is asked. If it names another one as the leader, that one is asked at once. In all other cases, `whom`
+ *   chooses again after a pause.
+ * - A2: A pause takes a fifth of the time spent so far, but at least 50 ms and at most a second. So little time is lost after a short election, and a
+ *   long failure causes little load. The jitter keeps workers from all asking at once when a cluster comes back.
+ * - A3: A request without an answer may have taken effect. It is repeated unchanged, with the same ids, so that it acts only once. If no answer comes
+ *   in time, the error says that the outcome is unknown.
+ * - A4: An answer is final, and so is every error that `ask` throws. Whatever may still succeed is `again`.
+ * - A5: To ask again is one thing, and to stop listening another. With `silence`, a try stays open when the next one begins, and the first answer to any of them
+ *   counts. Otherwise a slow coordinator would never be heard, and would get the same work again and again.
+ */
+import { TriadError } from "../errors.ts";
+
+const PAUSE_MS_MIN = 50;
+const PAUSE_MS_MAX = 1_000;
+
+export interface Timer {
+  /** Never goes back. */
+  monotonicMs(): number;
+  /** Calls `run` once after the delay. The returned function cancels it. */
+  schedule(delayMs: number, run: () => void): () => void;
+}
+
+/** What came of asking once. */
+export type Attempt<T> =
+  | { readonly kind: "answer"; readonly value: T }
+  /** `leader`: who leads, as far as the asked coordinator knows. `mayHaveActed`: see A3. */
+  | { readonly kind: "again"; readonly leader?: string; readonly mayHaveActed?: boolean };
+
+export interface RepeatedRequest<T> {
+  readonly clock: Timer;
+  /** The coordinator to ask, or "" if none is known now. Omitted if `ask` needs none. */
+  readonly whom?: (pauses: number) => string | Promise<string>;
+  readonly ask: (coordinator: string, leftMs: number) => Promise<Attempt<T>>;
+  /** A5. Calls `over` when the try has been silent for too long, with the new leader if one is known. The returned function cancels that. */
+  readonly silence?: (coordinator: string, over: (leader?: string) => void) => () => void;
+  /** For all tries together. Without it, they go on. A function is asked again after each try. */
+  readonly withinMs?: number | (() => number);
+  /** The error when the time is over. By default TRIAD_NO_LEADER, or TRIAD_UNKNOWN_OUTCOME (A3). */
+  readonly late?: () => TriadError;
+  /** Ends the tries, at the latest after a pause. Its reason is thrown. */
+  readonly signal?: { throwIfAborted(): void };
+}
+
+export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
+  const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late, signal } = request;
+  const tries = request.silence && new OpenTries<T>(request.silence);
+  const withinMs = typeof limit === "number" ? (): number => limit : limit;
+  const startMs = clock.monotonicMs();
+  let mayHaveActed = false;
+  let named = "";
+  for (let pauses = 0; ; ) {
+    signal?.throwIfAborted();
+    const coordinator = named === "" ? await whom?.(pauses) : named;
+    const askNow = (): Promise<Attempt<T>> => ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
+    const attempt: Attempt<T> = await (tries?.first ??
+      (coordinator === "" ? AGAIN : (tries?.add(coordinator ?? "", askNow()) ?? askNow())));
+    if (attempt.kind === "answer") return attempt.value;
+    mayHaveActed ||= attempt.mayHaveActed === true;
+    const spentMs = clock.monotonicMs() - startMs;
+    if (spentMs + PAUSE_MS_MIN > withinMs()) throw late?.() ?? noAnswer(mayHaveActed);
+    named = named === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
+    if (named !== "") continue;
+    const mostMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, spentMs / 5), (withinMs() - spentMs) / 2);
+    const paused = pause(clock, mostMs * (0.5 + Math.random() / 2));
+    await (tries === undefined ? paused : Promise.race([paused, tries.answered]));
+    if (tries?.first !== undefined) return tries.first.then(({ value }) => value);
+    pauses++;
+  }
+}
+
+const AGAIN = { kind: "again" } as const;
+
+type Answer<T> = Extract<Attempt<T>, { kind: "answer" }>;
+
+/** A5 */
+class OpenTries<T> {
+  /** The first answer or error of any try, once there is one. */
+  first: Promise<Answer<T>> | undefined;
+  private readonly silence: NonNullable<RepeatedRequest<T>["silence"]>;
+  private wake: (() => void) | undefined;
+
+  constructor(silence: OpenTries<T>["silence"]) {
+    this.silence = silence;
+  }
+
+  /** Resolves when `first` is set. */
+  get answered(): Promise<void> {
+    return this.first === undefined ? new Promise((resolve) => (this.wake = resolve)) : Promise.resolve();
+  }
+
+  /** Resolves with `first`, with what came of this try, or with `again` after its silence. */
+  add(coordinator: string, asked: Promise<Attempt<T>>): Promise<Attempt<T>> {
+    const { promise, resolve } = Promise.withResolvers<Attempt<T>>();
+    const cancel = this.silence(coordinator, (leader = "") => resolve({ kind: "again", leader, mayHaveActed: true }));
+    const ended = (): void => {
+      this.first ??= asked as Promise<Answer<T>>;
+      this.wake?.();
+    };
+    this.wake = () => resolve(this.first as Promise<Answer<T>>);
+    asked.then((attempt) => (attempt.kind === "answer" ? ended() : resolve(attempt)), ended);
+    return promise.finally(cancel);
+  }
+}
+
+function noAnswer(mayHaveActed: boolean): TriadError {
+  return mayHaveActed
+    ? new TriadError("TRIAD_UNKNOWN_OUTCOME", "the leader was lost before it answered")
+    : new TriadError("TRIAD_NO_LEADER", "no leader could be reached in time");
+}
+
+export function pause(clock: Pick<Timer, "schedule">, ms: number): Promise<void> {
+  return new Promise((resolve) => void clock.schedule(ms, resolve));
+}

@@ -1,0 +1,241 @@
+/**
+ * The kinds of effects, each declared once. The rules, the views, the traces, the page, the terminal and the worker look here for what differs between them. A
+ * record stores its kind. Only `kindOf` guesses it, for the records of earlier releases.
+ */
+import type { EffectView } from "../api/api-types.ts";
+import { answerText, messageText, modelCallWords } from "../conversation/model-messages.ts";
+import { SLEEP } from "../limits.ts";
+import type { Json } from "../text/json.ts";
+
+export const EFFECT_KINDS = [
+  ...(["model", "embedding", "comparison", "tool", "effect", "question", "approval", "sleep", "agent"] as const),
+  // A message to an agent elsewhere, the wait for its task, the list of an MCP server's tools, and a value that the step itself made.
+  ...(["message", "poll", "listing", "note"] as const),
+  // The call of a tool that a chat page runs, and what `turn.show` has sent to it.
+  ...(["browser", "data"] as const),
+] as const;
+export type KindName = (typeof EFFECT_KINDS)[number];
+
+/** What records, views and a worker's calls have in common. */
+export interface KnownEffect {
+  readonly name: string;
+  /** From feature level 4. */
+  readonly kind?: KindName | undefined;
+  readonly question?: string | null | undefined;
+  /** Set if another task does the work. */
+  readonly call?: unknown;
+}
+
+export interface EffectKind {
+  readonly fits: (effect: KnownEffect) => boolean;
+  /** Who ends it. The step's worker is needed only for what it ends itself. */
+  readonly endedBy: "worker" | "person" | "time" | "task";
+  /** `deed`: it may change something outside. `model`: it has a model's cost, and is called again if its result ended the attempt. `note`: it calls nothing. */
+  readonly work?: "deed" | "model" | "note";
+  /** Triad makes this deed for itself. Nobody counts it among the calls of an agent. */
+  readonly isOwn?: true;
+  /** OpenTelemetry's name for it, if it has one. */
+  readonly operation?: "chat" | "embeddings" | "execute_tool";
+  /** What the page calls its input and its result. */
+  readonly labels: { readonly input: string; readonly output: string; readonly ended: "answered" | "returned" };
+  readonly title: (effect: EffectView) => string;
+  /** Its input and its result for people. Default: as they are. */
+  readonly input?: (input: string) => string;
+  readonly output?: (output: Json) => string;
+}
+
+export const TOOL_PREFIX = "tool:";
+
+const RESULT = { input: "Input", output: "Result", ended: "returned" } as const;
+const ANSWER = { input: "Question", output: "Answer", ended: "answered" } as const;
+
+/** A call that the agent's own code makes. */
+type Declared = Omit<EffectKind, "fits">;
+
+const DEED: Declared = { endedBy: "worker", work: "deed", labels: RESULT, title: ({ name }) => name };
+
+const QUESTION: Declared = { endedBy: "person", labels: ANSWER, title: ({ name }) => (name === "ask" ? "question" : name) };
+
+const DECLARED: Readonly<Record<KindName, Declared>> = {
+  sleep: {
+    endedBy: "time",
+    labels: RESULT,
+    title: ({ name, question }) => question?.replace(/^sleeps /, "sleep ") ?? name,
+    input: () => "",
+    output: () => "",
+  },
+  agent: {
+    endedBy: "task",
+    labels: RESULT,
+    title: ({ call }) => `call of ${call?.agent ?? "another agent"}`,
+    input: (input) => fieldOf(input, "input") || input,
+    output: (output) => textOf(typeof output === "object" && output !== null && "output" in output ? (output["output"] as Json) : output),
+  },
+  question: QUESTION,
+  approval: QUESTION,
+  model: {
+    endedBy: "worker",
+    work: "model",
+    operation: "chat",
+    labels: { input: "Prompt of the model call", output: "Model's answer", ended: "answered" },
+    title: ({ input, fallback, isSummary }) => {
+      const title = isSummary === true ? "model call for a summary" : "model call";
+      return fallback === undefined
+        ? withModel(title, input)
+        : `${title}, ${withoutServer(fallback)} in place of ${modelName(input) ?? "the first"}`;
+    },
+    input: promptOf,
+    output: answerText,
+  },
+  tool: {
+    endedBy: "worker",
+    work: "deed",
+    operation: "execute_tool",
+    labels: RESULT,
+    title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}`,
+  },
+  embedding: {
+    endedBy: "worker",
+    work: "model",
+    operation: "embeddings",
+    labels: { input: "Text", output: "Vector", ended: "returned" },
+    title: ({ input }) => withModel("vector of a text", input),
+    input: (input) => fieldOf(input, "text"),
+    output: (output) => textOf((output as { readonly vector?: Json }).vector ?? output),
+  },
+  comparison: {
+    endedBy: "worker",
+    work: "model",
+    operation: "embeddings",
+    labels: { ...RESULT, input: "Text" },
+    title: ({ input }) => withModel("comparison by meaning", input),
+    input: (input) => fieldOf(input, "text"),
+    output: (output) => {
+      const { result, problem } = output as { readonly result?: Json; readonly problem?: Json };
+      return textOf(result ?? problem ?? output);
+    },
+  },
+  effect: DEED,
+  message: DEED,
+  poll: { ...DEED, isOwn: true },
+  listing: { ...DEED, isOwn: true },
+  note: { ...DEED, work: "note" },
+  browser: { endedBy: "person", labels: RESULT, title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}, in the browser` },
+  data: { ...DEED, work: "note" },
+};
+
+const KINDS = Object.fromEntries(
+  EFFECT_KINDS.map((name) => [name, { ...DECLARED[name], fits: (effect: KnownEffect) => kindOf(effect) === name }]),
+) as Readonly<Record<KindName, EffectKind>>;
+
+/** A call that the agent's own code makes. */
+export const OWN_CALL: EffectKind = KINDS.effect;
+
+/** The names of Triad's own effects up to feature level 3. */
+const RELEASED_NAMES: ReadonlyMap<string, KindName> = new Map([
+  ...([
+    ["generate", "model"],
+    ["model", "model"],
+    ["turn.embed", "embedding"],
+    ["turn.compare", "comparison"],
+  ] as const),
+  ...([
+    ["a2a.send", "message"],
+    ["a2a.answer", "message"],
+    ["a2a.open", "poll"],
+    ["a2a.wait", "poll"],
+  ] as const),
+  ...([
+    ["mcp", "listing"],
+    ["needsApproval", "note"],
+  ] as const),
+]);
+
+/** The call that these words of Triad ask about. An agent elsewhere may have asked them. Its arguments may be cut off. */
+export function approvalIn(question: string): { readonly name: string; readonly arguments: string } | undefined {
+  const [, name, rest = ""] = /May the tool "([^\n]+?)" be called with (.*)/s.exec(question) ?? [];
+  return name === undefined ? undefined : { name, arguments: rest.replace(/\?$/, "") };
+}
+
+/** What an effect is, also while a person is asked whether it has happened. */
+export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
+  if (kind !== undefined) return kind;
+  if (call !== undefined) return "agent";
+  if (typeof question === "string" && name === SLEEP) return "sleep";
+  if (typeof question === "string" && name === "ask") return approvalIn(question) === undefined ? "question" : "approval";
+  return RELEASED_NAMES.get(name) ?? (name.startsWith(TOOL_PREFIX) ? "tool" : name.startsWith("turn.") ? "note" : "effect");
+}
+
+/** How it is treated now: a call is a question while a person is asked about it. */
+export function effectKind(effect: KnownEffect): EffectKind {
+  const kind = KINDS[kindOf(effect)];
+  return kind.endedBy === "worker" && typeof effect.question === "string" ? KINDS.question : kind;
+}
+
+/** Whether an agent's code or its model has made this call of a tool or a service. */
+export function isAgentsDeed(effect: KnownEffect): boolean {
+  const { work, isOwn } = KINDS[kindOf(effect)];
+  return work === "deed" && isOwn !== true;
+}
+
+/** The call that an approval is for. Undefined for any other effect, and for an approval that an agent elsewhere asks for. */
+export function approvedCall(
+  effect: KnownEffect & { readonly toolCall?: string; readonly approves?: ReturnType<typeof approvalIn> },
+): ReturnType<typeof approvalIn> {
+  return effect.kind !== undefined || effect.toolCall === undefined || kindOf(effect) !== "approval"
+    ? effect.approves
+    : approvalIn(effect.question ?? "");
+}
+
+/** The name of the tool, or that of any other effect. */
+export const calledName = (effect: KnownEffect): string =>
+  kindOf(effect) === "tool" || kindOf(effect) === "browser" ? effect.name.slice(TOOL_PREFIX.length) : effect.name;
+
+/** Whether it ends when its time is up, and nobody is asked. */
+export function isSleep(effect: KnownEffect): boolean {
+  return effectKind(effect).endedBy === "time";
+}
+
+/** A text as it is, any other value as JSON. */
+export function textOf(value: Json): string {
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** The model that the input of a call names. */
+export function modelOf(input: string = ""): string | undefined {
+  return fieldOf(input, "model") || undefined;
+}
+
+/** The model for people. Of `openai-compatible:URL#name`, the name is enough. */
+export function modelName(input?: string): string | undefined {
+  const model = modelOf(input);
+  return model === undefined ? undefined : withoutServer(model);
+}
+
+const withoutServer = (model: string): string => model.replace(/^.*#/s, "");
+
+function withModel(title: string, input?: string): string {
+  const model = modelName(input);
+  return model === undefined ? title : `${title}, ${model}`;
+}
+
+/** Finds a field by text search, because the input may be cut off. */
+function fieldOf(input: string, name: string): string {
+  const [, found] = new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)`, "s").exec(input) ?? [];
+  if (found === undefined) return "";
+  try {
+    return JSON.parse(`"${found}"`) as string;
+  } catch {
+    return found; // cut off within an escape sequence
+  }
+}
+
+function promptOf(input: string): string {
+  return modelCallWords({ input })?.sent.map(messageText).join("\n\n") ?? input;
+}
+
+/** The field of a tool's result that holds the question with which it has stopped. The call goes on in a later effect. */
+export const ASKED = "triad:asked";
+
+/** @param value the recorded result of a tool */
+export const hasOnlyAsked = (value: string): boolean => value.startsWith(`{"${ASKED}":`) || value.startsWith(`devalue [{"${ASKED}":`);

@@ -1,0 +1,56 @@
+/** Scores and variants, as manifests, commands and dispatches hold them. All of it is from feature level 3. */
+import { z } from "zod";
+import { who } from "../api/access.ts";
+import * as limits from "../limits.ts";
+import { END_STATUSES, REFUSALS } from "../tasks/enums.ts";
+import { costUsd } from "../tasks/task.ts";
+import { bodyRefSchema } from "../wire/body.ts";
+import { id, list, optional, type Shape, share, text, token, whole } from "../wire/schema-parts.ts";
+import { SCORED_CALLS_MAX, SCORES_MAX, VARIANTS_MAX } from "./score-names.ts";
+
+/** `share`: of the conversations. */
+export const scoresSchema = list(z.object({ name: token, share }), SCORES_MAX);
+
+const variant = z.object({
+  name: token,
+  /** Digest of the prompt and the model that the agent has with it, and of the name of the score. What was learned belongs to this. */
+  id: token,
+  /** Digest of the team's declaration, if it is the team's. Agents with the same one are neighbours. */
+  shared: optional(token),
+  /** What it changes, for people. */
+  about: text(512),
+});
+export interface VariantManifest extends Shape<typeof variant> {}
+
+export const variantsSchema = z.object({
+  /** The name of the score that they learn from. */
+  from: token,
+  /** The prompt as written is the first. */
+  list: list(variant, VARIANTS_MAX + 1, 2),
+  scoreMin: optional(share),
+  /** For a conversation, on average. */
+  costUsdMax: optional(costUsd),
+});
+export interface VariantsManifest extends Shape<typeof variantsSchema> {}
+
+export const setVariant = z.object({ type: z.literal("SetVariant"), agent: token, variant: token, runs: z.boolean(), who });
+/** A person stops a variant, or starts a stopped one anew. */
+export interface SetVariant extends Shape<typeof setVariant> {}
+
+const inline = text(limits.INLINE_BODY_BYTES_MAX);
+/** `input` and `result` are JSON, which may be cut. */
+const call = z.object({ agent: token, name: inline, input: inline, result: optional(inline), error: optional(inline) });
+
+export const scoredSchema = z.object({
+  task: id,
+  status: z.enum(END_STATUSES),
+  output: z.union([inline, bodyRefSchema]),
+  error: optional(z.object({ code: text(64), message: text(8192) })),
+  refusal: optional(z.enum(REFUSALS)),
+  agents: list(token, SCORED_CALLS_MAX + 1),
+  calls: list(call, SCORED_CALLS_MAX),
+  costUsd: z.number().min(0),
+  durationMs: whole,
+});
+/** What the transcript does not say about a task that is scored. */
+export interface ScoredDispatch extends Shape<typeof scoredSchema> {}

@@ -1,0 +1,164 @@
+/**
+ * The agent triple (P, C, M) of arXiv 2510.00326 as types, and the manifest with which a team declares it. P: prompt
+ * template. C: reasoning context vector. M: capability matrix.
+ */
+
+import { z } from "zod";
+import { chatSettingsSchema } from "../commands/chats.ts";
+import * as limits from "../limits.ts";
+import { NEGOTIATION_WEIGHTS, STEP_POLICIES } from "../tasks/enums.ts";
+import { nameKey } from "../tasks/task.ts";
+import { bytesMax, list, optional, type Shape, share, table, text, token, vectorOf, whole } from "../wire/schema-parts.ts";
+import { scoresSchema, variantsSchema } from "./scores.ts";
+
+/** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
+export const CONTEXT_DIM = 256;
+/** Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed from feature level 2 on. */
+export const MEANING_DIM = 512;
+/** Dimension of routing embeddings below that level: hashed n-grams with the team's idf. */
+export const ROUTING_DIM = 1024;
+
+/** The agent that `defineTeam` adds to a team whose routing needs a worker. */
+export const ROUTING_AGENT = "triad-router";
+
+const prompt = z.object({ template: text(limits.TEMPLATE_BYTES_MAX), version: whole });
+export interface PromptManifest extends Shape<typeof prompt> {}
+
+const retry = z.object({
+  attempts: z.number().int().min(1).max(limits.RETRY_ATTEMPTS_MAX),
+  backoffMs: whole.max(limits.RETRY_BACKOFF_MS_MAX),
+});
+export interface RetryManifest extends Shape<typeof retry> {}
+
+const agent = z.object({
+  name: token,
+  prompt,
+  /** Skill → prior quality. */
+  capabilities: table(nameKey, share, limits.SKILLS_MAX),
+  /** Sentences that the agent should answer. */
+  examples: list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX),
+  /** What it is for, in place of its prompt. From feature level 2, like `toolTexts` and `routing`. */
+  description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
+  /** The name and the description of each of its tools. */
+  toolTexts: optional(list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX)),
+  /** Only the routing agent has this. It gets the texts with a confidence below `modelBelow`. Below `minConfidence`, no agent fits. */
+  routing: optional(z.object({ minConfidence: share, modelBelow: share, fallback: optional(token) })),
+  /**
+   * Set if it has `instructions`, which are then its prompt's template (empty for a function). `rounds`: each round of its model is a step. `step`: it has
+   * its own code. From feature level 3, like the fields up to `toolNames`.
+   */
+  instructed: optional(z.enum(["rounds", "step"])),
+  /** The agents that it may hand off to. If there are some, it also gets the conversation's next message. */
+  handoffs: optional(list(token, limits.AGENTS_MAX, 1)),
+  /** The agents that its model may call. */
+  calls: optional(list(token, limits.AGENTS_MAX, 1)),
+  /** It gets the messages that no other agent keeps. */
+  isEntry: optional(z.literal(true)),
+  /** Only hand-offs and calls reach it. */
+  internal: optional(z.literal(true)),
+  /** Guardrails check its answers. So the user may see no text of it but the task's output. */
+  holdsText: optional(z.literal(true)),
+  variants: optional(variantsSchema),
+  /** Only the scoring agent has these. */
+  scores: optional(scoresSchema),
+  /** If it fails for good, another agent may take its step. */
+  failover: optional(z.literal(true)),
+  /** Of an agent with instructions: the name of each tool in `toolTexts`, and whether it may ask for approval. */
+  toolNames: optional(list(z.object({ name: text(limits.NAME_LENGTH_MAX), asks: z.boolean() }), limits.EXAMPLES_MAX)),
+  model: optional(text(512)),
+  timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX),
+  retry,
+  /** Maximum number of conversations that one worker serves at the same time with this agent. */
+  concurrency: z.number().int().min(1).max(limits.CONCURRENCY_MAX),
+  /** Token budgets for text and facts in the agent's prompt. Only workers use this and `price`, but they must agree. Absent in older manifests. */
+  view: optional(z.object({ textTokens: whole, factTokens: whole })),
+  price: optional(z.object({ inputUsdPerMillion: z.number().min(0), outputUsdPerMillion: z.number().min(0) })),
+});
+export interface AgentManifest extends Shape<typeof agent> {}
+
+/** Coordinators of earlier releases would drop these. */
+export const AGENT_FIELDS_OF_LEVEL_3 = [
+  "instructed",
+  "handoffs",
+  "calls",
+  "isEntry",
+  "internal",
+  "holdsText",
+  "variants",
+  "scores",
+  "failover",
+] as const;
+
+const experiment = z.object({
+  /** `pair`: the finisher, then the receiver, as usual. `team`: all members at once in each round. */
+  movers: z.enum(["pair", "team"]),
+  rounds: z.number().int().min(1).max(limits.EXPERIMENT_ROUNDS_MAX),
+  /**
+   * Who listens to whom, and how strongly, instead of `weights`. Any graph is allowed, including directed and
+   * signed ones. Members without an edge are not connected.
+   */
+  edges: list(z.object({ listener: token, speaker: token, weight: z.number().min(-1e6).max(1e6) }), limits.EXPERIMENT_EDGES_MAX),
+});
+/** Changes that an experiment makes to the negotiated transition. */
+export interface NegotiationExperiment extends Shape<typeof experiment> {}
+
+const negotiation = z.object({
+  /** Step size, or `auto` = 0.45 / L̄. */
+  alpha: z.union([z.literal("auto"), z.number().gt(0).max(1e6)]),
+  lambda: z.number().min(0).max(1e6),
+  beta: z.number().gt(0).max(1e6),
+  weights: z.enum(NEGOTIATION_WEIGHTS),
+  stepPolicy: z.enum(STEP_POLICIES),
+  /** Allowed only with `unsafe`. */
+  experiment: optional(experiment),
+});
+export interface NegotiationManifest extends Shape<typeof negotiation> {}
+
+const term = z.number().min(0).max(Number.MAX_VALUE);
+export const termsSchema: z.ZodType<NegotiationTerms> = z.tuple([term, term, term, share.nullable()]);
+/** The settings by which an agent negotiates in one step. `trust` is its mean quality, or null if all members have the same weight. */
+export type NegotiationTerms = readonly [alpha: number, lambda: number, beta: number, trust: number | null];
+
+export const trustSchema: z.ZodType<AgentTrust> = z.tuple([token, share]);
+export type AgentTrust = readonly [agent: string, quality: number];
+
+/** The protocols beside Triad's own through which a client can open a task. */
+export const CLIENT_PROTOCOLS = ["openai", "ai-sdk", "mcp", "a2a"] as const;
+export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number];
+
+export const manifestSchema = z.object({
+  name: token,
+  /** What other agents are told about the team. From feature level 3, like `cancelOnDisconnect`. */
+  description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
+  /** In these protocols, a client cancels its task by closing the connection. */
+  cancelOnDisconnect: optional(list(z.enum(CLIENT_PROTOCOLS), CLIENT_PROTOCOLS.length)),
+  /** Set if the team remembers its users: for how long. */
+  userRetentionMs: optional(whole.min(1)),
+  /** From feature level 4. */
+  chats: optional(chatSettingsSchema),
+  skills: list(token, limits.SKILLS_MAX),
+  negotiation,
+  agents: list(agent, limits.AGENTS_MAX, 1),
+  /** Inverse document frequencies of the hashed features over all examples: float32[ROUTING_DIM], little-endian. Empty without examples. */
+  idf: bytesMax(ROUTING_DIM * 4).refine((value) => value.length === 0 || value.length === ROUTING_DIM * 4, "not an idf table"),
+  /** Agent → its prototypes, each int8[ROUTING_DIM]. */
+  prototypes: table(nameKey, list(vectorOf(ROUTING_DIM), limits.PROTOTYPES_MAX), limits.AGENTS_MAX),
+});
+/** Everything that `defineTeam` declares, and two derived values by which clusters below feature level 2 route: idf and prototypes. */
+export interface TeamManifest extends Shape<typeof manifestSchema> {}
+
+/** A row of M: statistics of an agent for a skill. All values are plain means with their weights. */
+export interface SkillStatistics {
+  /** Mean judged quality in [0, 1], and its weight, which includes the prior's weight of 8. */
+  readonly quality: number;
+  readonly qualityWeight: number;
+  /** Share of attempts that were committed, in [0, 1], and its weight. */
+  readonly done: number;
+  readonly doneWeight: number;
+  /** Mean duration of a committed step, in milliseconds. */
+  readonly latencyMs: number;
+  /** Mean cost of a committed step, in US dollars. */
+  readonly costUsd: number;
+  /** Number of committed steps. */
+  readonly samples: number;
+}
